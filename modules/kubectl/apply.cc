@@ -8,12 +8,12 @@
 #include "engine/module/planned_objects.h"
 #include "modules/declaration.h"
 #include "modules/diff_option.h"
-#include "modules/kubectl/attempted_changes.h"
 #include "modules/kubectl/deleted_kinds.h"
 #include "modules/kubectl/deployed_workloads.h"
 #include "modules/kubectl/deployment_ids.h"
 #include "modules/kubectl/describe.h"
 #include "modules/kubectl/diagnosis.h"
+#include "modules/kubectl/ignored_changes.h"
 #include "modules/kubectl/manifest_workloads.h"
 #include "modules/kubectl/manifests.h"
 #include "modules/kubectl/new_types.h"
@@ -21,7 +21,6 @@
 #include "modules/kubectl/preview.h"
 #include "modules/kubectl/previewed_objects.h"
 #include "modules/kubectl/recreated_jobs.h"
-#include "modules/kubectl/revisions.h"
 #include "modules/kubectl/secret_update.h"
 #include "modules/kubectl/words.h"
 #include "modules/kubectl/workload.h"
@@ -33,16 +32,22 @@ Function diff_function();  ///< diff.cc
 namespace {
 
 /// With several manifests some may be applied and others refused: the error lists the first kind.
-Error partly_applied(const Call& call, const tool::Failure& failure) {
-  Error error = diagnose(failure);
-  const Json applied = outcomes_of(call, failure.out);
-  if (!applied.empty()) {
-    error.message += fmt::format(" ({} other object{} applied)", applied.size(),
-                                 applied.size() == 1 ? " was" : "s were");
+/// Returns nullopt if the apply has succeeded.
+std::optional<Error> apply_error(const Call& call, const tool::Output& ran) {
+  std::optional<Error> failure = ran.exit == 0
+                                     ? terminating_object_in(ran.err)
+                                     : diagnose({"kubectl apply", ran.out, ran.err, ran.exit});
+  const Json applied = outcomes_of(call, ran.out);
+  if (failure && !applied.empty()) {
+    Error& error = *failure;
+    if (ran.exit != 0) {
+      error.message += fmt::format(" ({} other object{} applied)", applied.size(),
+                                   applied.size() == 1 ? " was" : "s were");
+    }
     error.detail["applied"] = applied;
     error.with_effect(EffectDone::unknown);
   }
-  return error;
+  return failure;
 }
 
 Task<tool::Command> apply_command(Call& call) {
@@ -63,86 +68,46 @@ Task<tool::Command> apply_command(Call& call) {
   co_return command;
 }
 
-/// Records what later calls of delete and rollout_undo need to know about an apply.
-Task<void> note_apply(Call& call, tool::Command command, tool::Output ran) {
-  const Json outcomes = outcomes_of(call, ran.out);
-  for (const Json& outcome : outcomes) {
-    // In a later attempt, an "unchanged" object may have been changed by an interrupted one.
-    if (ran.exit == 0 || outcome.at("outcome") != "unchanged" || call.attempt() > 1) {
-      co_await note_accepted_change(call, outcome);
-    }
-  }
-  const tool::Failure failure{"kubectl apply", ran.out, ran.err, ran.exit};
-  if (ran.exit != 0 && diagnose(failure).effect != EffectDone::none) {
-    co_return;  // the outcomes may be incomplete
-  }
-  co_await note_created_jobs(call, command, outcomes);
-  if (ran.exit != 0) {
-    co_await note_rejected_change(call, std::move(command));
-  }
-}
-
-bool has_changed_workload(const Json& outcomes) {
-  return std::any_of(outcomes.begin(), outcomes.end(), [](const Json& outcome) {
-    return has_rollouts(text_at(outcome, "/kind")) && outcome.at("outcome") != "unchanged";
-  });
-}
-
-/// Shows kubectl's warnings. One about a deletion is also recorded, because that object will be
-/// lost.
+/// Shows the server's warnings, such as deprecations.
 void show_apply_warnings(Call& call, const std::string& err) {
   constexpr std::string_view kPrefix = "Warning: ";
   std::set<std::string> shown;
   std::istringstream lines(err);
   for (std::string line; std::getline(lines, line);) {
     const bool needs_no_action = line.ends_with("will be patched automatically.");
-    if (!line.starts_with(kPrefix) || needs_no_action || !shown.insert(line).second) {
-      continue;
-    }
-    const std::string text = "kubectl apply: " + without_objects(line.substr(kPrefix.size()));
-    if (line.ends_with("currently being deleted.")) {
-      call.warn("applied_during_deletion", text + " Apply it again when it is gone.");
-    } else {
-      call.warn("kubectl_warning", text);
+    if (line.starts_with(kPrefix) && !needs_no_action && shown.insert(line).second) {
+      call.warn("kubectl_warning",
+                "kubectl apply: " + without_objects(line.substr(kPrefix.size())));
     }
   }
 }
 
 Task<Json> apply(Call& call) {
-  tool::Command command;
-  std::optional<Error> unreadable;
-  try {
-    command = co_await apply_command(call);
-  } catch (const Error& error) {
-    unreadable = error;
-  }
-  co_await note_unreadable_manifests(call, unreadable.has_value());
-  if (unreadable) {
-    throw *unreadable;
-  }
+  tool::Command command = co_await apply_command(call);
   command.accepted = {0, 1};
   WorkloadChanges workloads(call);
   if (!call.flag("dry_run")) {
     co_await begin_creating_jobs(call);
     std::optional<tool::Command> narrowed = co_await narrow_to_workloads(call, command);
+    const std::string applier = call.text_or(
+        "field_manager", call.flag("server_side") ? "kubectl" : "kubectl-client-side-apply");
     if (narrowed) {
-      co_await workloads.begin(std::move(*narrowed));
+      co_await workloads.begin(std::move(*narrowed), applier);
     }
   }
   const tool::Output ran = co_await apply_with_new_types(call, command);
-  const bool may_have_changed = ran.exit != 0 || has_changed_workload(outcomes_of(call, ran.out));
-  co_await workloads.finish(may_have_changed);
-  if (!call.flag("dry_run")) {
-    co_await note_apply(call, std::move(command), ran);
-  } else if (ran.exit != 0) {
-    co_await note_rejected_change(call, std::move(command));
+  const Json outcomes = outcomes_of(call, ran.out);
+  co_await workloads.finish(ran.exit != 0 || has_changed_workload(outcomes), outcomes);
+  const tool::Failure failure{"kubectl apply", ran.out, ran.err, ran.exit};
+  const bool has_all_outcomes = ran.exit == 0 || diagnose(failure).effect == EffectDone::none;
+  if (!call.flag("dry_run") && has_all_outcomes) {
+    co_await note_created_jobs(call, std::move(command), outcomes);
   }
-  if (ran.exit != 0) {
-    throw partly_applied(call, {"kubectl apply", ran.out, ran.err, ran.exit});
+  if (const std::optional<Error> error = apply_error(call, ran)) {
+    throw Error(*error);
   }
-  workloads.report_failed_read();
   show_apply_warnings(call, ran.err);
-  co_return outcomes_of(call, ran.out);
+  co_return outcomes;
 }
 
 Task<Preview> preview_apply(Call& call) {
@@ -226,8 +191,10 @@ Task<std::vector<tool::Command>> guarded_delete_commands(Call& call) {
   tool::Command whole = co_await delete_command(call);
   const std::optional<std::vector<Json>> jobs = co_await guard_created_jobs(call, whole);
   if (!jobs) {
-    co_await withdraw_selection(call, whole);
-    commands.push_back(std::move(whole));
+    std::optional<tool::Command> checked = co_await prepare_deletion(call, std::move(whole));
+    if (checked) {
+      commands.push_back(std::move(*checked));
+    }
     co_return commands;
   }
   for (const Json& job : *jobs) {
@@ -252,8 +219,8 @@ Task<Json> delete_objects(Call& call, bool is_preview) {
       command = on_server_only(std::move(command));
       command.timeout = call.duration_or("timeout", std::chrono::minutes{10});
     }
-    const std::string names = co_await run_deletion(call, std::move(command));
-    deleted += names;
+    const tool::Output ran = co_await run(call, std::move(command));
+    deleted += ran.out;
   }
   co_await note_deletion(call);
   co_return deleted_of(call, deleted);

@@ -5,6 +5,7 @@
 #include "engine/module/planned_objects.h"
 #include "modules/declaration.h"
 #include "modules/kubectl/describe.h"
+#include "modules/kubectl/ignored_changes.h"
 #include "modules/kubectl/manifests.h"
 #include "modules/kubectl/outcome.h"
 #include "modules/kubectl/preview.h"
@@ -56,13 +57,6 @@ tool::Command secret_command(Call& call) {
   return command;
 }
 
-std::string removal_warning(const Call& call, const SecretUpdate& update) {
-  return fmt::format(
-      "create_secret removes these keys from secret/{}: {}. To change only some keys, use "
-      "kubectl.patch with stringData",
-      call.text("name"), fmt::join(update.removed_keys, ", "));
-}
-
 /// Returns a command whose dry run behaves as if the Secret had already been migrated.
 tool::Command as_if_migrated(tool::Command command, const SecretUpdate& update) {
   if (!update.migration.is_null() && !update.has_conflict) {
@@ -83,10 +77,10 @@ Task<Json> create_secret(Call& call) {
     patch.input = dump_json(update.migration);
     co_await run(call, std::move(patch));
   }
-  if (!update.removed_keys.empty()) {
-    call.warn("removed_secret_keys", removal_warning(call, update));
-  }
   const tool::Output ran = co_await run(call, std::move(command));
+  if (std::optional<Error> error = terminating_object_in(ran.err)) {
+    throw error->with_effect(EffectDone::done);
+  }
   co_return outcome_of(call, ran.out);
 }
 
@@ -98,10 +92,8 @@ Task<Preview> preview_secret(Call& call) {
     preview.verdict = Preview::Verdict::change;
     add_note(preview, "removes the last-applied-configuration annotation");
   }
-  if (!update.removed_keys.empty()) {
-    add_note(preview, "warning: " + removal_warning(call, update));
-  }
   for (const std::string& key : update.removed_keys) {
+    add_note(preview, fmt::format("removes the key {} from secret/{}", key, call.text("name")));
     report_object_change(call, ObjectChange::Action::remove,
                          fmt::format("key {} of secret/{}", key, call.text("name")));
   }
@@ -193,9 +185,8 @@ Function create_secret_function() {
   return {.name = "create_secret",
           .effect = Effect::idempotent,
           .summary =
-              "Creates a Secret or replaces its data: keys that an earlier create_secret or "
-              "kubectl apply set are removed unless given again. Its values never appear in a "
-              "command line, log or "
+              "Creates or updates a Secret. It fails if that would remove a key, unless the "
+              "replace option is set. Its values never appear in a command line, log or "
               "annotation.",
           .options = with_namespace(
               {kNameOption,
@@ -205,6 +196,9 @@ Function create_secret_function() {
                              "Opaque"),
                kLabelsOption,
                kAnnotationsOption,
+               {"replace", Type::boolean, Required::no,
+                "remove the keys that an earlier create_secret or kubectl apply has set, and that "
+                "data omits"},
                {"force_conflicts", Type::boolean, Required::no,
                 "overwrite values that another field manager owns"}}),
           .returns = table_with(object_fields({{"outcome", "string", "serverside-applied"}})),

@@ -2,32 +2,37 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
 #include <set>
 #include <sstream>
+#include <string>
 #include <utility>
+#include <vector>
 
 #include "modules/kubectl/connection.h"
-#include "modules/kubectl/diagnosis.h"
+#include "modules/kubectl/deployed_workloads.h"
 #include "modules/kubectl/kinds.h"
 #include "modules/kubectl/manifests.h"
+#include "modules/kubectl/preview.h"
 #include "modules/kubectl/selection.h"
 #include "modules/kubectl/words.h"
+#include "modules/kubectl/workload.h"
 
 namespace runbook::kubectl {
 namespace {
 
-using KindsByGroup = std::map<std::string, std::set<std::string>>;
+/// Pairs of an apiVersion and a kind.
+using UnknownKinds = std::set<std::pair<std::string, std::string>>;
 
-/// Returns none if kubectl has reported any other error.
-KindsByGroup unknown_custom_kinds(const std::string& err) {
-  KindsByGroup kinds;
+/// Returns none if kubectl has reported any other error, which the delete then reports too.
+UnknownKinds unknown_kinds(const std::string& err) {
+  UnknownKinds kinds;
   std::istringstream lines(err);
   for (std::string line; std::getline(lines, line);) {
     const std::string kind = quoted_after(line, "no matches for kind \"");
-    const std::string version = quoted_after(line, "in version \"");
-    if (!kind.empty() && is_custom_api(version)) {
-      kinds[version.substr(0, version.find('/'))].insert(kind);
+    if (!kind.empty()) {
+      kinds.emplace(quoted_after(line, "in version \""), kind);
     } else if (!line.starts_with("ensure CRDs") && !line.starts_with("Warning:")) {
       return {};
     }
@@ -35,59 +40,91 @@ KindsByGroup unknown_custom_kinds(const std::string& err) {
   return kinds;
 }
 
-/// A manifest may only have an outdated version of a kind whose objects still exist.
-Task<bool> are_kinds_gone(Call& call, KindsByGroup kinds) {
-  for (const auto& group : kinds) {
-    tool::Command command =
-        command_of(call, {.name = "api-resources",
-                          .words = {"api-resources", "--no-headers", "--api-group=" + group.first},
-                          .is_namespaced = false});
-    command.logged = tool::Logged::errors;
-    const tool::Output listed = co_await run(call, std::move(command));
-    for (const std::string& kind : group.second) {
-      if (listed.out.find(" " + kind + "\n") != std::string::npos) {
-        co_return false;
-      }
-    }
+/// Returns the objects of the manifests. Only kubectl can read a URL, and `annotate --local` makes
+/// it print them without asking the cluster.
+Task<std::vector<Json>> read_manifests(Call& call, tool::Command deletion) {
+  const std::vector<std::string> words{"annotate", "--local", "unused-",
+                                       R"(--output=jsonpath={@}{"\n"})"};
+  tool::Command command = with_manifests_of(call, deletion, words);
+  tool::expect_json(command);
+  const tool::Output listed = co_await run(call, std::move(command));
+  std::vector<Json> objects;
+  std::istringstream lines(listed.out);
+  for (std::string line; std::getline(lines, line);) {
+    objects.push_back(tool::json_in({.out = line, .err = ""}, "kubectl annotate"));
   }
-  co_return !kinds.empty();
+  co_return objects;
 }
 
-/// After any error, kubectl does not wait for the objects that it has deleted.
-Task<void> delete_remaining(Call& call, tool::Command deletion) {
-  const LiveSelection remaining = co_await read_selection(call, deletion);
-  if (remaining.error && remaining.error->code != Code::kubernetes_type_unknown) {
-    throw Error(*remaining.error);
+bool defines_kind(const std::vector<Json>& objects, const std::string& group,
+                  const std::string& kind) {
+  return std::ranges::any_of(objects, [&](const Json& object) {
+    return text_at(object, "/kind") == "CustomResourceDefinition" &&
+           text_at(object, "/spec/group") == group && text_at(object, "/spec/names/kind") == kind;
+  });
+}
+
+Task<bool> has_api_group(Call& call, std::string group) {
+  tool::Command command =
+      command_of(call, {.name = "api-resources",
+                        .words = {"api-resources", "--output=name", "--api-group=" + group},
+                        .is_namespaced = false});
+  command.logged = tool::Logged::errors;
+  const tool::Output listed = co_await run(call, std::move(command));
+  co_return !listed.out.empty();
+}
+
+Task<void> reject_misspelled_kinds(Call& call, std::vector<Json> objects, UnknownKinds kinds) {
+  std::map<std::string, bool> exists;  // by group
+  for (const auto& unknown : kinds) {
+    const std::string& version = unknown.first;
+    const std::string group = version == "v1" ? "" : version.substr(0, version.find('/'));
+    if (defines_kind(objects, group, unknown.second)) {
+      continue;
+    }
+    if (is_custom_api(version) && !exists.contains(group)) {
+      const bool is_served = co_await has_api_group(call, group);
+      exists[group] = is_served;
+    }
+    if (!is_custom_api(version) || exists.at(group)) {
+      refuse(Code::kubernetes_type_unknown,
+             fmt::format("kubectl delete: the cluster has no kind {} in {}; nothing was deleted",
+                         unknown.second, version),
+             "correct apiVersion and kind, or remove those objects from the manifests. To list "
+             "the kinds, run: kubectl api-resources --api-group=" +
+                 group);
+    }
   }
-  if (remaining.objects.empty()) {
-    co_return;
-  }
-  std::erase_if(deletion.arguments,
-                [](const std::string& word) { return word.starts_with("--filename="); });
-  add_object({{"apiVersion", "v1"}, {"kind", "List"}, {"items", remaining.objects}}, deletion);
-  co_await run(call, std::move(deletion));
 }
 
 }  // namespace
 
-Task<std::string> run_deletion(Call& call, tool::Command deletion) {
-  tool::Command lenient = deletion;
-  lenient.accepted = {0, 1};
-  const tool::Output ran = co_await run(call, std::move(lenient));
-  if (ran.exit == 0) {
-    co_return ran.out;
+Task<std::optional<tool::Command>> prepare_deletion(Call& call, tool::Command deletion) {
+  if (!has_manifests(call)) {
+    co_await withdraw_selection(call, deletion);
+    co_return deletion;
   }
-  const KindsByGroup kinds = unknown_custom_kinds(ran.err);
-  const bool are_gone = co_await are_kinds_gone(call, kinds);
-  if (!are_gone) {
-    throw diagnose({"kubectl delete", ran.out, ran.err, ran.exit});
+  const LiveSelection live = co_await read_selection(call, deletion);
+  const UnknownKinds kinds = unknown_kinds(live.err);
+  if (kinds.empty()) {
+    co_await withdraw_objects(call, live.objects);
+    co_return deletion;
   }
-  for (const auto& [group, names] : kinds) {
-    call.announce(fmt::format("the cluster has no kind {} in {}, so those objects count as deleted",
-                              fmt::join(names, " or "), group));
+  const std::vector<Json> objects = co_await read_manifests(call, deletion);
+  co_await reject_misspelled_kinds(call, objects, kinds);
+  // After an error about a kind, kubectl would not wait for the other objects.
+  std::string known;
+  for (const Json& object : objects) {
+    if (!kinds.contains({text_at(object, "/apiVersion"), text_at(object, "/kind")})) {
+      known += dump_json(object) + "\n";
+    }
   }
-  co_await delete_remaining(call, std::move(deletion));
-  co_return ran.out;
+  if (known.empty()) {
+    co_return std::nullopt;
+  }
+  replace_manifests(std::move(known), deletion);
+  co_await withdraw_selection(call, deletion);
+  co_return deletion;
 }
 
 }  // namespace runbook::kubectl

@@ -1,14 +1,15 @@
 #pragma once
-// Lets a delete of manifests succeed when the CustomResourceDefinitions of some objects are gone.
+// Tells a misspelled kind in the manifests of a delete from one whose definition is already gone.
 
-#include <string>
+#include <optional>
 
 #include "modules/tool.h"
 
 namespace runbook::kubectl {
 
-/// Runs a delete, and returns its stdout. An object of a manifest counts as deleted if the cluster
-/// serves its custom kind in no version. Throws as run().
-Task<std::string> run_deletion(Call& call, tool::Command deletion);
+/// Returns the deletion without the objects whose kind is gone, or nullopt if none is left, and
+/// ends the checks of its objects. Throws Error(kubernetes_type_unknown) for an unknown kind whose
+/// API group exists, unless the manifests define it.
+Task<std::optional<tool::Command>> prepare_deletion(Call& call, tool::Command deletion);
 
 }  // namespace runbook::kubectl

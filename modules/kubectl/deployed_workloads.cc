@@ -2,58 +2,98 @@
 
 #include <fmt/core.h>
 
-#include <set>
+#include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "engine/base/json_exchange.h"
 #include "modules/kubectl/connection.h"
+#include "modules/kubectl/deployment_ids.h"
+#include "modules/kubectl/ignored_changes.h"
+#include "modules/kubectl/manifests.h"
 #include "modules/kubectl/pod_watch.h"
-#include "modules/kubectl/progress.h"
 #include "modules/kubectl/revisions.h"
 #include "modules/kubectl/selection.h"
 #include "modules/kubectl/workload.h"
+#include "modules/kubectl/workload_fields.h"
+#include "modules/kubectl/workload_history.h"
+#include "modules/rollback_rule.h"
 
 namespace runbook::kubectl {
 namespace {
 
-std::string workload_content(const Json& workload) {
-  const Json pod = at_path(workload, "/spec/template");
-  if (pod.is_null() || !text_at(workload, "/metadata/deletionTimestamp").empty()) {
-    return "";
-  }
-  return template_content(pod);
+/// Returns what the run has recorded about the call's cluster: `workloads` has a manifest with the
+/// name of each changed one, and `has_unread_change` is true if a change could not be read.
+Json cluster_record(Call& call) {
+  const DeploymentLog* log = call.deployments();
+  return log == nullptr ? Json() : log->revisions(deployment_id(call, "", "", ""));
 }
 
-std::string failed_wait_key(const Call& call, const Json& workload) {
-  return "kubectl failed wait " + live_object_id(call, workload);
+void extend_cluster_record(Call& call, const Json& addition) {
+  Json record = cluster_record(call);
+  record.merge_patch(addition);
+  call.deployments()->record_revisions(deployment_id(call, "", "", ""), record);
 }
 
-/// Kubernetes keeps no record of failed rollouts, so the run's own waits are the evidence.
-bool has_failed_rollout(const Call& call, const Json& workload) {
-  const bool has_wait_failed =
-      call.recall(Memory::run, failed_wait_key(call, workload)) == workload_content(workload);
-  return has_wait_failed && text_at(workload, "/spec/updateStrategy/type") != "OnDelete" &&
-         !rollout_of(workload).is_done;
+void list_workload(Call& call, const Json& workload) {
+  const Json identity = identity_of(workload);
+  Json addition;
+  addition["workloads"][identity.dump()] = {
+      {"apiVersion", text_at(workload, "/apiVersion")},
+      {"kind", text_at(workload, "/kind")},
+      {"metadata",
+       {{"name", identity.at("name")}, {"namespace", text_at(identity, "/namespace")}}}};
+  extend_cluster_record(call, addition);
 }
 
-/// `workload` is null for a creation.
-Task<void> begin_revision(Call& call, std::string id, Json workload) {
-  tool::RunChange change;
-  if (!workload.is_null()) {
-    change.found = live_revision(call, workload);
+/// Only a workload that has exceeded its progress deadline needs its history.
+Task<tool::RunChange> change_of_workload(Call& call, Json workload) {
+  tool::RunChange change{.found = live_revision(call, workload)};
+  if (late_replica_set(workload).empty()) {
     change.good = change.found;
+    co_return change;
   }
-  tool::RunChanges changes(call, std::move(id));
-  co_await changes.begin(std::move(change));
+  try {
+    WorkloadHistory history = co_await read_workload_history(call, std::move(workload));
+    history.rated.push_back(history.live);
+    change = tool::change_after(history.rated);
+  } catch (const Error& error) {  // a rollback then fails for lack of a target
+    call.log(Stream::err, "cannot read the revisions for a rollback: " + error.message);
+    change.found.is_good = false;
+  }
+  co_return change;
 }
 
-void finish_revision(Call& call, const Json& workload) {
-  tool::RunChanges changes(call, live_object_id(call, workload));
-  const tool::ObjectRevision live = live_revision(call, workload);
-  if (!changes.all().empty()) {
-    const bool is_changed = changes.all().back().found.content != live.content;
-    changes.finish(is_changed ? std::optional(live) : std::nullopt);
+/// Returns the names of the other objects that an apply may have changed.
+Json other_objects(const Json& workload, const Json& outcomes) {
+  constexpr std::size_t kMostNames = 10;
+  Json names = Json::array();
+  std::size_t count = 0;
+  for (const Json& outcome : outcomes) {
+    const bool is_own = outcome.at("kind") == kind_name_of(workload) &&
+                        outcome.at("name") == text_at(workload, "/metadata/name");
+    if (!is_own && outcome.at("outcome") != "unchanged" && ++count <= kMostNames) {
+      names.push_back(text_at(outcome, "/kind") + "/" + text_at(outcome, "/name"));
+    }
   }
+  if (count > kMostNames) {
+    names.push_back(fmt::format("and {} more", count - kMostNames));
+  }
+  return names;
+}
+
+/// Returns the ID of the workload's Helm release, or an empty string.
+std::string release_id_of(const Call& call, const Json& workload) {
+  const Json annotations = at_path(workload, "/metadata/annotations");
+  const std::string release = string_field(annotations, "meta.helm.sh/release-name");
+  const std::string home = string_field(annotations, "meta.helm.sh/release-namespace");
+  return release.empty() ? "" : deployment_id(call, home, kReleaseKind, release);
+}
+
+/// Returns the object with the ID of `workload`, or null.
+Json same_workload(const std::vector<Json>& objects, const Json& workload) {
+  const auto match = std::ranges::find(objects, identity_of(workload), identity_of);
+  return match == objects.end() ? Json() : *match;
 }
 
 void add_owners(const Call& call, const Json& workload, DeploymentChange& change) {
@@ -62,11 +102,8 @@ void add_owners(const Call& call, const Json& workload, DeploymentChange& change
     change.owners.push_back(
         deployment_id(call, space, kind_name_of(owner), text_at(owner, "/name")));
   }
-  const Json annotations = at_path(workload, "/metadata/annotations");
-  const std::string release = string_field(annotations, "meta.helm.sh/release-name");
-  if (!release.empty()) {
-    const std::string home = string_field(annotations, "meta.helm.sh/release-namespace");
-    change.owners.push_back(deployment_id(call, home, kReleaseKind, release));
+  if (std::string release = release_id_of(call, workload); !release.empty()) {
+    change.owners.push_back(std::move(release));
   }
 }
 
@@ -76,7 +113,7 @@ DeploymentChange workload_change(const Call& call, const Json& workload) {
   DeploymentChange change = change_in_namespace(call, space);
   change.id = live_object_id(call, workload);
   change.name = fmt::format("{} {} in namespace {}", text_at(workload, "/kind"), name, space);
-  change.is_partial = call.has("patch");
+  change.is_partial = call.has("patch") || call.has("argv");
   change.is_once = !call.intents().empty();
   change.primitive = change.is_partial ? "kubectl.patch" : "kubectl.apply";
   change.options["object"] = kind_name_of(workload) + "/" + name;
@@ -102,18 +139,6 @@ Task<LiveSelection> try_read_selection(Call& call, tool::Command command) {
   co_return selection;
 }
 
-/// Sets `problem` if the read fails.
-Task<std::vector<Json>> selected_workloads(Call& call, tool::Command command,
-                                           std::string& problem) {
-  LiveSelection selection = co_await try_read_selection(call, std::move(command));
-  if (selection.error) {
-    problem = selection.error->message;
-  }
-  std::erase_if(selection.objects,
-                [](const Json& object) { return !has_rollouts(kind_name_of(object)); });
-  co_return std::move(selection.objects);
-}
-
 }  // namespace
 
 std::string deployment_id(const Call& call, std::string_view space, std::string_view kind,
@@ -127,17 +152,17 @@ std::string live_object_id(const Call& call, const Json& object) {
                        text_at(object, "/metadata/name"));
 }
 
-tool::ObjectRevision live_revision(const Call& call, const Json& workload) {
-  const std::string content = workload_content(workload);
-  return {revision_number(text_at(workload, kRevisionAnnotation)), content, content,
-          !has_failed_rollout(call, workload)};
+bool has_deployed(Call& call, const Json& workload) {
+  tool::RunChanges changes(call, live_object_id(call, workload));
+  return std::ranges::any_of(changes.all(),
+                             [](const tool::RunChange& change) { return change.mark.empty(); });
 }
 
-Task<void> note_failed_wait(Call& call, Json object) {
-  if (has_rollouts(kind_name_of(object))) {
-    const Json content = workload_content(object);
-    co_await call.remember(Memory::run, failed_wait_key(call, object), content);
-  }
+bool has_unrecorded_changes(Call& call, const Json& workload) {
+  const DeploymentLog* log = call.deployments();
+  const std::string release = release_id_of(call, workload);
+  return cluster_record(call).contains("has_unread_change") ||
+         (log != nullptr && !release.empty() && !log->revisions(release).is_null());
 }
 
 DeploymentChange change_in_namespace(const Call& call, const std::string& space) {
@@ -164,70 +189,127 @@ Task<void> note_kept_templates(Call& call, tool::Command command, Json outcome) 
     co_return;
   }
   const LiveSelection selection = co_await try_read_selection(call, std::move(command));
-  // A role may permit scaling alone. It then permits no rollback, which needs no record.
-  if (selection.error && selection.error->code != Code::kubernetes_forbidden) {
-    call.warn("unread_workload",
-              fmt::format("cannot read {}, so a later rollout_undo without a revision may go back "
-                          "one revision, although this call has kept the pod template: {}",
-                          object_of(call), selection.error->message));
+  if (!selection.objects.empty()) {
+    co_await note_kept_template(call, selection.objects.front());
+    co_return;
   }
-  for (const Json& workload : selection.objects) {
-    co_await note_kept_template(call, workload);
-  }
+  // Without the content, the undo of this step fails instead of reverting another step's change.
+  tool::RunChanges changes(
+      call, deployment_id(call, text_at(outcome, "/namespace"), text_at(outcome, "/kind"),
+                          text_at(outcome, "/name")));
+  const tool::ObjectRevision unknown;
+  co_await changes.note_without_effect(unknown);
 }
 
-Task<void> WorkloadChanges::begin(tool::Command command) {
-  DeploymentLog* log = call_.deployments();
-  if (log == nullptr) {
+Task<std::vector<Json>> WorkloadChanges::read_workloads() {
+  LiveSelection selection = co_await try_read_selection(call_, command_);
+  has_failed_read_ |= selection.error.has_value();
+  std::erase_if(selection.objects,
+                [](const Json& object) { return !has_rollouts(kind_name_of(object)); });
+  co_return std::move(selection.objects);
+}
+
+Task<void> WorkloadChanges::begin_change(Json workload, std::string applier) {
+  tool::RunChange change = co_await change_of_workload(call_, workload);
+  change.detail = {{"found", workload_fields(workload)}, {"applier", applier}};
+  DeploymentChange deployment = workload_change(call_, workload);
+  deployment.before = change.found.content;
+  list_workload(call_, workload);
+  tool::RunChanges changes(call_, deployment.id);
+  close_interrupted_changes(changes.all(), workload, change.found);
+  co_await changes.begin(std::move(change));
+  co_await call_.deployments()->begin(std::move(deployment));
+}
+
+Task<void> WorkloadChanges::begin(tool::Command command, std::string applier) {
+  if (call_.deployments() == nullptr) {
     co_return;
   }
   has_begun_ = true;
   command_ = std::move(command);
-  before_ = co_await selected_workloads(call_, command_, read_problem_);
+  before_ = co_await read_workloads();
   for (const Json& workload : before_) {
-    DeploymentChange change = workload_change(call_, workload);
-    change.before = workload_content(workload);
-    co_await begin_revision(call_, change.id, workload);
-    co_await log->begin(std::move(change));
+    if (!applier.empty() && !text_at(workload, "/metadata/deletionTimestamp").empty()) {
+      throw terminating_object(kind_name_of(workload) + "/" + text_at(workload, "/metadata/name"));
+    }
+  }
+  for (const Json& workload : before_) {
+    co_await begin_change(workload, applier);
   }
 }
 
-Task<void> WorkloadChanges::finish(bool may_have_changed) {
+Task<void> WorkloadChanges::finish(bool may_have_changed, Json outcomes) {
   if (!has_begun_) {
     co_return;
   }
-  std::set<std::string> existed;
-  for (const Json& workload : before_) {
-    existed.insert(live_object_id(call_, workload));
+  const bool is_before_complete = !has_failed_read_;
+  if (!is_before_complete && has_changed_workload(outcomes)) {
+    extend_cluster_record(call_, {{"has_unread_change", true}});
   }
-  const bool is_before_complete = read_problem_.empty();
   std::vector<Json> after = before_;
   if (may_have_changed) {
-    after = co_await selected_workloads(call_, command_, read_problem_);
+    after = co_await read_workloads();
   }
   for (const Json& workload : after) {
-    if (!existed.contains(live_object_id(call_, workload))) {
+    if (same_workload(before_, workload).is_null()) {
       DeploymentChange creation = workload_change(call_, workload);
+      list_workload(call_, workload);
       if (is_before_complete) {
-        co_await begin_revision(call_, creation.id, nullptr);
+        tool::RunChanges changes(call_, creation.id);
+        tool::RunChange first_install;
+        co_await changes.begin(std::move(first_install));
       }
       co_await call_.deployments()->begin(std::move(creation));
     }
-    finish_workload_change(call_, workload);
+    finish_workload_change(call_, workload, outcomes);
   }
 }
 
-void WorkloadChanges::report_failed_read() const {
-  if (!read_problem_.empty()) {
-    call_.announce("note: cannot read the objects, so a resume may not notice their rollback: " +
-                   read_problem_);
+Task<void> WorkloadChanges::begin_command() {
+  std::string manifests;
+  for (const Json& manifest : at_path(cluster_record(call_), "/workloads")) {
+    manifests += dump_json(manifest) + "\n";
+  }
+  if (!manifests.empty()) {
+    command_ = command_of(call_, {.name = "get", .words = {"get"}, .is_namespaced = false});
+    replace_manifests(std::move(manifests), command_);
+    before_ = co_await read_workloads();
   }
 }
 
-void finish_workload_change(Call& call, const Json& workload) {
-  if (DeploymentLog* log = call.deployments()) {
-    log->finish(live_object_id(call, workload), workload_content(workload));
-    finish_revision(call, workload);
+Task<void> WorkloadChanges::finish_command() {
+  if (before_.empty()) {
+    co_return;
+  }
+  const std::vector<Json> after = co_await read_workloads();
+  std::vector<Json> removed;
+  for (const Json& workload : before_) {
+    const Json live = same_workload(after, workload);
+    if (workload_content(live) == workload_content(workload)) {
+      co_await note_kept_template(call_, workload);
+    } else if (!workload_content(live).empty()) {
+      co_await begin_change(workload, "");
+      finish_workload_change(call_, live, Json::array());
+    } else if (!has_failed_read_) {
+      removed.push_back(workload);
+    }
+  }
+  co_await withdraw_objects(call_, std::move(removed));
+}
+
+void finish_workload_change(Call& call, const Json& workload, const Json& outcomes) {
+  DeploymentLog* log = call.deployments();
+  if (log == nullptr) {
+    return;
+  }
+  const tool::ObjectRevision live = live_revision(call, workload);
+  log->finish(live_object_id(call, workload), live.content);
+  tool::RunChanges changes(call, live_object_id(call, workload));
+  if (!changes.all().empty()) {
+    tool::RunChange& change = changes.all().back();
+    const bool is_changed = close_fields(change, workload) || change.found.content != live.content;
+    change.detail["others"] = other_objects(workload, outcomes);
+    changes.finish(is_changed ? std::optional(live) : std::nullopt);
   }
 }
 

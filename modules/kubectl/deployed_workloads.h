@@ -1,12 +1,11 @@
 #pragma once
-// Reports the pod templates that a call changes, so that a resume notices a reverted workload.
+// Records what calls do to workloads, for the checks of waits and resumes, and for rollbacks.
 
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "engine/step/replay/rules/deployment_log.h"
-#include "modules/rollback_rule.h"
 #include "modules/tool.h"
 
 namespace runbook::kubectl {
@@ -22,38 +21,44 @@ std::string live_object_id(const Call& call, const Json& object);
 /// Returns a change with the fields that select the call's cluster and this namespace.
 DeploymentChange change_in_namespace(const Call& call, const std::string& space);
 
-/// Returns the revision of a live workload. Only a Deployment states its number.
-tool::ObjectRevision live_revision(const Call& call, const Json& workload);
-/// Records that a wait for this object has failed, so that a rollback passes over its revision.
-Task<void> note_failed_wait(Call& call, Json object);
+/// Returns whether the run has applied or patched this workload. Scaling and restarts do not count.
+bool has_deployed(Call& call, const Json& workload);
+/// Returns whether the run may have changed this workload without recording it.
+bool has_unrecorded_changes(Call& call, const Json& workload);
 
 /// Records that the call keeps the content of this live workload's pod template.
 Task<void> note_kept_template(Call& call, Json workload);
 /// Does the same for the workloads of a command that had this `outcome`.
 Task<void> note_kept_templates(Call& call, tool::Command command, Json outcome);
 
-/// Reads the workloads of an apply or a patch before and after its command.
+/// Reads the workloads of a call before and after its command.
 class WorkloadChanges {
  public:
   explicit WorkloadChanges(Call& call) : call_(call) {}
 
-  /// Call this only for a command that may change a pod template.
-  Task<void> begin(tool::Command command);
-  /// Does nothing without begin().
-  Task<void> finish(bool may_have_changed);
-  /// Call this if the command has succeeded. Otherwise, its own error usually has the same cause.
-  void report_failed_read() const;
+  /// For an apply, or a patch that may change a pod template. `applier` is the field manager of an
+  /// apply, which is rejected if a workload is being deleted.
+  Task<void> begin(tool::Command command, std::string applier);
+  /// `outcomes` are those that the command has printed. Does nothing without begin().
+  Task<void> finish(bool may_have_changed, Json outcomes);
+
+  /// For any other command. They read the workloads that the run has recorded, if there are any.
+  Task<void> begin_command();
+  Task<void> finish_command();
 
  private:
+  Task<std::vector<Json>> read_workloads();
+  Task<void> begin_change(Json workload, std::string applier);
+
   Call& call_;
   bool has_begun_ = false;
+  bool has_failed_read_ = false;
   tool::Command command_;
-  std::string read_problem_;
   std::vector<Json> before_;
 };
 
 /// Reports the live workload as the result of a begun change. It also works in a probe.
-void finish_workload_change(Call& call, const Json& workload);
+void finish_workload_change(Call& call, const Json& workload, const Json& outcomes);
 
 /// Ends the checks of these live objects, and of the workloads that belong to them.
 Task<void> withdraw_objects(Call& call, std::vector<Json> objects);

@@ -1,5 +1,7 @@
 #include "modules/kubectl/deployment_ids.h"
 
+#include <algorithm>
+
 namespace runbook::kubectl {
 namespace {
 
@@ -18,6 +20,10 @@ std::string workload_id(const Json& options, const Json& object) {
 
 }  // namespace
 
+bool has_changed_workload(const Json& outcomes) {
+  return std::any_of(outcomes.begin(), outcomes.end(), is_changed_workload);
+}
+
 std::vector<std::string> deployed_ids(const Json& options, const Json& result) {
   std::vector<std::string> ids;
   const Json objects = result.is_array() ? result : Json::array({result});
@@ -30,7 +36,8 @@ std::vector<std::string> deployed_ids(const Json& options, const Json& result) {
 }
 
 std::vector<std::string> rolled_back_ids(const Json& options, const Json& result) {
-  if (!result.contains("from") || result.at("from") == result.value("to", Json())) {
+  if (!result.contains("from") ||
+      (result.at("from") == result.value("to", Json()) && !result.contains("fields"))) {
     return {};
   }
   return {workload_id(options, result)};

@@ -168,7 +168,10 @@ std::string describe_restart(Call& call) {
 std::string describe_undo(Call& call) {
   ShownCommand line = shown_kubectl(call);
   line.word("rollout").word("undo").option("object");
-  return line.option("revision", "--to-revision=").text();
+  if (call.options().value("revision", Json()).is_number()) {
+    line.option("revision", "--to-revision=");
+  }
+  return line.text();
 }
 
 std::string describe_exec(Call& call) {

@@ -12,6 +12,7 @@
 #include "modules/interruption.h"
 #include "modules/kubectl/describe.h"
 #include "modules/kubectl/diagnosis.h"
+#include "modules/kubectl/exec_shell.h"
 #include "modules/kubectl/waiting.h"
 #include "modules/kubectl/words.h"
 #include "modules/passed_command.h"
@@ -25,11 +26,11 @@ std::string last_word_of(int exit) {
   return fmt::format("command terminated with exit code {}", exit);
 }
 
-/// What the command itself printed there.
+/// Leaves what the command itself has printed. A background process may have printed after it.
 void drop_last_word(tool::Output& ran) {
   const std::string word = last_word_of(ran.exit) + "\n";
-  if (ran.err.ends_with(word)) {
-    ran.err.resize(ran.err.size() - word.size());
+  if (const std::size_t position = ran.err.rfind(word); position != std::string::npos) {
+    ran.err.erase(position, word.size());
   }
 }
 
@@ -42,22 +43,24 @@ std::vector<std::string> argv_of(const Call& call) {
   return argv;
 }
 
+[[noreturn]] void reject_lost_stream(const std::string& problem) {
+  throw tool::with_prospect(Error(Code::stream_failed, "kubectl exec: " + problem,
+                                  "check the connection to the cluster, then runbook resume"),
+                            tool::Prospect::unclear);
+}
+
 /// If copying a stream fails, client-go only logs an error from remotecommand/v2.go, and kubectl
 /// may still exit with 0.
 void require_whole_transfer(const tool::Output& ran) {
   std::istringstream lines(ran.err);
   for (std::string line; std::getline(lines, line);) {
     if (line.starts_with('E') && line.find(" v2.go:") != std::string::npos) {
-      throw tool::with_prospect(
-          Error(Code::stream_failed,
-                "kubectl exec: the transfer was interrupted: " + one_line(line, 300),
-                "check the connection to the cluster, then runbook resume"),
-          tool::Prospect::unclear);
+      reject_lost_stream("the transfer was interrupted: " + one_line(line, 300));
     }
   }
 }
 
-tool::Command exec_command(Call& call) {
+tool::Command exec_command(Call& call, bool uses_shell) {
   const std::string object = object_of(call);
   std::vector<std::string> words{"exec", object};
   if (call.has("container")) {
@@ -67,6 +70,9 @@ tool::Command exec_command(Call& call) {
     words.emplace_back("--stdin");
   }
   words.emplace_back("--");
+  if (uses_shell) {
+    words.insert(words.end(), {"sh", "-c", kExecScript, "sh"});
+  }
   for (const std::string& argument : argv_of(call)) {
     words.push_back(argument);
   }
@@ -124,43 +130,89 @@ Error way_failed(const tool::Output& ran, const std::string& last) {
   return error;
 }
 
-Task<tool::Output> run_in_container(Call& call, LastLines& lines) {
-  tool::Command command = exec_command(call);
-  std::string last;
-  const bool writes_file = call.has("stdout_file");
-  command.on_line = [&](Stream stream, std::string_view line) {
-    if (writes_file && stream == Stream::out) {
-      return;
-    }
+/// One kubectl process, and what it has printed so far.
+struct ExecAttempt {
+  bool uses_shell;
+  LastLines lines;
+  std::string last{};  ///< the last line on stderr
+  bool has_started = false;
+  bool has_succeeded = false;
+  bool lacks_shell = false;  ///< the command has certainly not started, but may start without one
+
+  void receive(Stream stream, std::string_view line) {
     const std::string plain = tool::plain_output(std::string(line));
     lines.add(plain);
     if (stream == Stream::err) {
       last = plain;
+      has_started |= line.find(kExecStartMarker) != std::string_view::npos;
+      has_succeeded |= plain.ends_with(last_word_of(0));
     }
-  };
-  command.verify = [&](const tool::Output& ran) {
-    if (ran.exit != 0 && !last.ends_with(last_word_of(ran.exit))) {
-      throw way_failed(ran, last);
+  }
+
+  /// Returns whether the node or an admission policy has reported a failure. The node does so after
+  /// all output, so a missing marker was then not lost.
+  bool has_verdict(int exit) const {
+    const std::array<std::string, 4> verdicts{last_word_of(exit),
+                                              "error executing command in container",
+                                              "denied the request", "denied request"};
+    return exit != 0 && std::ranges::any_of(verdicts, [this](const std::string& verdict) {
+             return last.find(verdict) != std::string::npos;
+           });
+  }
+
+  void verify(const Call& call, const tool::Output& ran) {
+    lacks_shell = uses_shell && !has_started && has_verdict(ran.exit);
+    if (lacks_shell || (ran.exit != 0 && !last.ends_with(last_word_of(ran.exit)))) {
+      Error error = way_failed(ran, last);
+      throw has_started ? error.with_effect(EffectDone::unknown) : error;
     }
     if (tool::Redirection::is_requested(call) && is_expected_status(call.options(), ran.exit)) {
       require_whole_transfer(ran);
     }
+    if (uses_shell && ran.exit == 0 && !has_succeeded) {
+      reject_lost_stream(fmt::format("the connection to {} closed before the command had ended",
+                                     call.text("object")));
+    }
+  }
+};
+
+/// Returns nullopt if the container cannot run the shell script.
+Task<std::optional<tool::Output>> run_in_container(Call& call, ExecAttempt& attempt) {
+  tool::Command command = exec_command(call, attempt.uses_shell);
+  const bool writes_file = call.has("stdout_file");
+  command.on_line = [&](Stream stream, std::string_view line) {
+    if (!writes_file || stream == Stream::err) {
+      attempt.receive(stream, line);
+    }
   };
-  co_return co_await tool::run(call, program(), std::move(command));
+  command.verify = [&](const tool::Output& ran) { attempt.verify(call, ran); };
+  try {
+    co_return co_await tool::run(call, program(), std::move(command));
+  } catch (const Error&) {
+    if (!attempt.lacks_shell) {
+      throw;
+    }
+  }
+  call.log(Stream::err, "the container has no usable shell; running the command directly");
+  co_return std::nullopt;
 }
 
 Task<Json> exec(Call& call) {
-  tool::Output ran;
-  std::optional<LastLines> lines;  // of the last attempt
+  std::optional<tool::Output> output;
+  std::optional<ExecAttempt> latest;
   std::function<Task<AttemptResult>()> attempt = [&]() -> Task<AttemptResult> {
-    lines.emplace([&call](std::string_view text) { return call.whole_length(text); });
-    ran = co_await run_in_container(call, *lines);
+    for (bool uses_shell = true; !output; uses_shell = false) {
+      LastLines lines([&call](std::string_view text) { return call.whole_length(text); });
+      latest.emplace(ExecAttempt{uses_shell, std::move(lines)});
+      output = co_await run_in_container(call, *latest);
+    }
     co_return AttemptResult{};
   };
   co_await once_started(call, object_of(call), std::move(attempt));
+  tool::Output& ran = *output;
   drop_last_word(ran);
   if (is_error_status(call.options(), ran.exit)) {
-    throw command_failed(call, ran, lines->lines());
+    throw command_failed(call, ran, latest->lines.lines());
   }
   co_return tool::output_of(call, ran, "the output of the command in " + call.text("object"));
 }
@@ -185,7 +237,7 @@ std::vector<Option> exec_options() {
       {{.name = "argv",
         .type = Type::strings,
         .required = Required::yes,
-        .help = "the command and its arguments; no shell is used",
+        .help = "the command and its arguments; no shell interprets them",
         .rest = true},
        {"object", Type::string, Required::yes,
         "\"pod/web-1\", or \"deployment/web\" to use one of its pods"},

@@ -98,6 +98,9 @@ GoalProgress GoalJudge::judge_absence(Json objects) {
 }
 
 Progress GoalJudge::of_object(const Json& object) const {
+  if (goal_.check) {
+    goal_.check(object);
+  }
   if (!goal_.path) {
     return goal_.look(object);
   }

@@ -26,6 +26,8 @@ struct Goal {
   bool is_start = false;           ///< a container is to run, so the pods of a Service count too
   std::optional<JsonPath> path{};  ///< judge() then needs its result in the `value` of each object
   std::function<Progress(const Json& object)> look{};  ///< unless is_absence or path
+  /// Throws if someone else has replaced the object. It is not called if absence is wanted.
+  std::function<void(const Json& object)> check{};
 };
 
 /// The progress of all objects of a goal.

@@ -8,12 +8,12 @@
 
 #include "engine/base/id.h"
 #include "modules/declaration.h"
-#include "modules/kubectl/attempted_changes.h"
 #include "modules/kubectl/connection.h"
 #include "modules/kubectl/deployed_workloads.h"
 #include "modules/kubectl/deployment_ids.h"
 #include "modules/kubectl/describe.h"
 #include "modules/kubectl/diagnosis.h"
+#include "modules/kubectl/ignored_changes.h"
 #include "modules/kubectl/outcome.h"
 #include "modules/kubectl/preview.h"
 #include "modules/kubectl/previewed_objects.h"
@@ -103,14 +103,27 @@ tool::Command patch_command(Call& call) {
                            .is_namespaced = is_namespaced(call, kind_of(object))});
 }
 
+/// kubectl patch cannot ask for strict validation, so a dry run finds the fields that the server
+/// would discard. Any other failure is left to the patch itself.
+Task<void> validate_fields(Call& call) {
+  tool::Command command = on_server_only(patch_command(call));
+  command.input = dump_json(patch_of(call));
+  command.accepted = {0, 1};
+  const tool::Output ran = co_await run(call, std::move(command));
+  reject_unknown_fields(object_of(call), ran.err, EffectDone::none);
+}
+
 Task<Preview> preview_patch(Call& call) {
   tool::Command command = on_server_only(patch_command(call));
   command.input = dump_json(patch_of(call));
   command.arguments.emplace_back("--output=json");
   const Json live = co_await object_to_patch(call);
+  tool::expect_json(command);
   Json patched;
   try {
-    patched = co_await read_json(call, std::move(command));
+    const tool::Output ran = co_await run(call, std::move(command));
+    reject_unknown_fields(object_of(call), ran.err, EffectDone::none);
+    patched = tool::json_in(ran, "kubectl patch");
   } catch (const Error& error) {
     if (!live.is_null()) {
       name_object(call, live);
@@ -150,12 +163,13 @@ Task<tool::Output> run_json_patch(Call& call, tool::Command& command, Json conte
 
 Task<Json> patch(Call& call) {
   const Json content = patch_of(call);
+  co_await validate_fields(call);
   tool::Command command = patch_command(call);
   command.accepted = {0, 1};
   WorkloadChanges workloads(call);
   const bool may_change_template = dump_json(content).find("template") != std::string::npos;
   if (may_change_template) {
-    co_await workloads.begin(command);
+    co_await workloads.begin(command, "");
   }
   tool::Output ran;
   if (type_of(call.options()) == "json") {
@@ -167,20 +181,19 @@ Task<Json> patch(Call& call) {
   if (ran.exit != 0) {
     const Error error = error_of(ran);
     if (error.effect == EffectDone::none) {
-      co_await workloads.finish(false);
-      co_await note_rejected_change(call, std::move(command));
+      co_await workloads.finish(false, Json::array());
     }
     throw error;
   }
   Json result = outcome_of(call, ran.out);
-  co_await note_accepted_change(call, result);
   if (!may_change_template) {
     co_await note_kept_templates(call, patch_command(call), result);
   }
   const bool is_changed = ran.out.find("(no change)") == std::string::npos;
-  co_await workloads.finish(is_changed);
-  workloads.report_failed_read();
   result["changed"] = is_changed;
+  const Json outcomes(1, result);
+  co_await workloads.finish(is_changed, outcomes);
+  reject_unknown_fields(object_of(call), ran.err, EffectDone::done);  // if the dry run has failed
   co_return result;
 }
 
@@ -197,7 +210,7 @@ Task<Outcome> probe_patch(Call& call) {
     co_return Outcome::not_done();  // the next attempt says that it is gone
   }
   if (has_manager(object, call.intent().at("manager"))) {
-    finish_workload_change(call, object);
+    finish_workload_change(call, object, Json::array());
     Json result = identity_of(object);
     result["outcome"] = "patched";
     result["changed"] = true;
@@ -219,7 +232,8 @@ Function patch_function() {
       .effect = Effect::idempotent,
       .effect_of = effect_of_patch,
       .summary =
-          "Patches fields of an object. A JSON patch is non-idempotent (effect class `once`); the "
+          "Patches fields of an object, and rejects unknown ones. A JSON patch is non-idempotent "
+          "(effect class `once`); the "
           "other patch types are idempotent.",
       .options = with_namespace(
           {kObjectOption,

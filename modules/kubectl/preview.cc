@@ -8,6 +8,7 @@
 #include "modules/diff_option.h"
 #include "modules/kubectl/diagnosis.h"
 #include "modules/kubectl/field_migration.h"
+#include "modules/kubectl/ignored_changes.h"
 #include "modules/kubectl/object_difference.h"
 #include "modules/kubectl/outcome.h"
 #include "modules/kubectl/previewed_objects.h"
@@ -56,11 +57,6 @@ Preview preview_of_rejected(const tool::Output& ran, const Json& outcomes) {
     throw diagnose({"kubectl apply", ran.out, is_explained ? unexplained : ran.err, ran.exit});
   }
   add_note(preview, "the other objects cannot be previewed until the above exist");
-  if (ran.err.find("no matches for kind") != std::string::npos) {
-    add_note(preview,
-             "warning: kubectl may reject objects whose CustomResourceDefinition is new; apply the "
-             "definition in an earlier call");
-  }
   return preview;
 }
 
@@ -164,9 +160,11 @@ Task<Preview> preview_manifests(Call& call, tool::Command apply) {
   listing.accepted = {0, 1};
   const tool::Output ran = co_await run(call, std::move(listing));
   Preview preview = Preview::unchanged(outcomes_of(call, ran.out));
-  if (ran.exit != 0) {
-    const Error error = diagnose({"kubectl apply", ran.out, ran.err, ran.exit});
-    if (is_rejected_by_object(error)) {
+  const std::optional<Error> terminating = terminating_object_in(ran.err);
+  if (ran.exit != 0 || terminating) {
+    const Error error =
+        ran.exit != 0 ? diagnose({"kubectl apply", ran.out, ran.err, ran.exit}) : *terminating;
+    if (ran.exit == 0 || is_rejected_by_object(error)) {
       const ObjectsByName existing = co_await read_objects(call, std::move(get));
       for (const auto& [name, object] : existing) {
         name_object(call, object);

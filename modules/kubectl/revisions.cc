@@ -27,7 +27,12 @@ Revision revision_from(const Json& keeper) {
   const Json pod = at_path(keeper, is_set ? "/spec/template" : "/data/spec/template");
   return {is_set ? revision_number(text_at(keeper, kRevisionAnnotation))
                  : number_at(keeper, "/revision"),
-          template_print(pod), template_content(pod)};
+          template_print(pod),
+          template_content(pod),
+          text_at(keeper, "/metadata/name"),
+          plain_template(pod),
+          at_path(keeper, "/metadata/annotations"),
+          number_at(keeper, "/status/availableReplicas") > 0};
 }
 
 }  // namespace
@@ -57,7 +62,7 @@ std::vector<Revision> revisions_of(const Json& object, const Json& found) {
   return all;
 }
 
-std::string template_print(Json pod_template) {
+Json plain_template(Json pod_template) {
   if (pod_template.is_object()) {
     pod_template.erase("$patch");
     const Json::json_pointer labels("/metadata/labels");
@@ -66,21 +71,20 @@ std::string template_print(Json pod_template) {
     }
   }
   drop_nulls(pod_template);
-  return to_hex(sha256(pod_template.dump()));
+  return pod_template;
+}
+
+Json released_template(Json pod_template) {
+  pod_template["metadata"]["annotations"][kRestartedAt] = nullptr;
+  return plain_template(std::move(pod_template));
+}
+
+std::string template_print(Json pod_template) {
+  return to_hex(sha256(plain_template(std::move(pod_template)).dump()));
 }
 
 std::string template_content(Json pod_template) {
-  pod_template["metadata"]["annotations"][kRestartedAt] = nullptr;
-  return template_print(std::move(pod_template));
-}
-
-std::optional<Revision> revision_before(const std::vector<Revision>& all,
-                                        std::optional<std::int64_t> number) {
-  if (!number) {
-    return all.size() < 2 ? std::nullopt : std::optional(all[all.size() - 2]);
-  }
-  const auto found = std::ranges::find(all, *number, &Revision::number);
-  return found == all.end() ? std::nullopt : std::optional(*found);
+  return template_print(released_template(std::move(pod_template)));
 }
 
 }  // namespace runbook::kubectl

@@ -3,7 +3,7 @@
 // what a rollout can be undone to, and afterwards whether it was. Asks nobody.
 
 #include <cstdint>
-#include <optional>
+#include <string>
 #include <vector>
 
 #include "engine/base/json.h"
@@ -15,6 +15,10 @@ struct Revision {
   std::int64_t number = 0;
   std::string print;      ///< of its pods' template
   std::string content{};  ///< template_content() of that template
+  std::string name{};     ///< of its ReplicaSet or ControllerRevision
+  Json pod_template = nullptr;
+  Json annotations = nullptr;  ///< that the controller has copied from the workload
+  bool is_serving = false;     ///< only a ReplicaSet states this
 };
 
 inline constexpr const char* kRestartedAt = "kubectl.kubernetes.io/restartedAt";
@@ -32,14 +36,13 @@ std::string keeper_of(const Json& object);
 /// Returns the revisions in the list `found` that belong to the object, the oldest first.
 std::vector<Revision> revisions_of(const Json& object, const Json& found);
 
-/// Returns a fingerprint of a template of pods, without what the cluster adds to it.
-std::string template_print(Json pod_template);
+/// Returns a pod template without what the cluster adds to it.
+Json plain_template(Json pod_template);
 /// Does the same without the annotation of a restart, which neither deploys nor reverts anything.
+Json released_template(Json pod_template);
+/// Returns a fingerprint of plain_template().
+std::string template_print(Json pod_template);
+/// Returns a fingerprint of released_template().
 std::string template_content(Json pod_template);
-
-/// Returns the revision with this number, or the last but one if there is no number. Returns
-/// nullopt if there is none.
-std::optional<Revision> revision_before(const std::vector<Revision>& all,
-                                        std::optional<std::int64_t> number);
 
 }  // namespace runbook::kubectl

@@ -1,11 +1,12 @@
 // Any other command of kubectl.
 
 #include <algorithm>
+#include <exception>
 
 #include <boost/algorithm/string/predicate.hpp>
 
-#include "modules/kubectl/attempted_changes.h"
 #include "modules/kubectl/connection.h"
+#include "modules/kubectl/deployed_workloads.h"
 #include "modules/kubectl/describe.h"
 #include "modules/passed_command.h"
 
@@ -35,14 +36,28 @@ bool prints_credentials(const Call& call, const std::vector<std::string>& argv) 
 }
 
 Task<Json> run_other(Call& call) {
-  co_await note_other_command(call);
   const auto argv = call.options().at("argv").get<std::vector<std::string>>();
   tool::Command command = command_of(call, {.name = argv.empty() ? "" : argv.front(),
                                             .words = argv,
                                             .is_namespaced = call.has("namespace"),
                                             .lasts = true});
   command.is_private = prints_credentials(call, argv);
-  co_return co_await tool::pass(call, program(), std::move(command));
+  WorkloadChanges workloads(call);
+  if (!call.flag("reads")) {
+    co_await workloads.begin_command();
+  }
+  Json result;
+  std::exception_ptr failure;
+  try {
+    result = co_await tool::pass(call, program(), std::move(command));
+  } catch (const Error&) {  // it may have changed a workload first
+    failure = std::current_exception();
+  }
+  co_await workloads.finish_command();
+  if (failure) {
+    std::rethrow_exception(failure);
+  }
+  co_return result;
 }
 
 }  // namespace

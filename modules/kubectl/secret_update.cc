@@ -1,8 +1,9 @@
 #include "modules/kubectl/secret_update.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 
 #include "engine/base/json_exchange.h"
 #include "engine/base/numbers/hash.h"
@@ -12,8 +13,9 @@
 namespace runbook::kubectl {
 namespace {
 
-/// Returns null if the Secret does not exist, or may not be read: writing needs only `patch`.
-Task<Json> read_live_secret(Call& call, std::string name, std::string space) {
+/// Returns null if the Secret does not exist, and nullopt if it may not be read: writing needs only
+/// the permission `patch`.
+Task<std::optional<Json>> read_live_secret(Call& call, std::string name, std::string space) {
   tool::Command command = command_of(
       call,
       {.name = "get",
@@ -30,11 +32,7 @@ Task<Json> read_live_secret(Call& call, std::string name, std::string space) {
       throw;
     }
   }
-  call.warn("unreadable_secret",
-            fmt::format("reading secret/{} is forbidden, so its existing keys and annotations "
-                        "are not checked",
-                        name));
-  co_return nullptr;
+  co_return std::nullopt;
 }
 
 /// Matches the entry of managedFields that `kubectl apply --server-side` maintains.
@@ -135,8 +133,25 @@ void reject_decoded_data(const Json& object, const Json& live) {
 }  // namespace
 
 Task<SecretUpdate> plan_secret_update(Call& call, Json wanted) {
-  Json live = co_await read_live_secret(call, call.text("name"), "");
-  co_return secret_update_of(std::move(live), wanted);
+  const std::string name = call.text("name");
+  const std::optional<Json> live = co_await read_live_secret(call, name, "");
+  if (!live && !call.flag("replace")) {
+    refuse(Code::kubernetes_forbidden,
+           fmt::format("create_secret may not read secret/{}, so it cannot tell whether it would "
+                       "remove any key",
+                       name),
+           "grant the permission to get the Secret, or set replace = true; then runbook resume");
+  }
+  SecretUpdate update = secret_update_of(live.value_or(Json()), wanted);
+  if (!update.removed_keys.empty() && !call.flag("replace")) {
+    refuse(Code::kubernetes_conflict,
+           fmt::format("create_secret would remove these keys from secret/{}: {}. Nothing was "
+                       "changed",
+                       name, fmt::join(update.removed_keys, ", ")),
+           "to keep them, pass them too, or use kubectl.patch with stringData. To remove them, set "
+           "replace = true. Then runbook resume");
+  }
+  co_return update;
 }
 
 Task<void> reject_decoded_secrets(Call& call) {
@@ -144,9 +159,9 @@ Task<void> reject_decoded_secrets(Call& call) {
   for (const Json& object : objects) {
     const bool was_read = !text_at(object, "/metadata/creationTimestamp").empty();
     if (was_read && text_at(object, "/kind") == "Secret") {
-      const Json live = co_await read_live_secret(call, text_at(object, "/metadata/name"),
-                                                  text_at(object, "/metadata/namespace"));
-      reject_decoded_data(object, live);
+      const std::optional<Json> live = co_await read_live_secret(
+          call, text_at(object, "/metadata/name"), text_at(object, "/metadata/namespace"));
+      reject_decoded_data(object, live.value_or(Json()));
     }
   }
 }

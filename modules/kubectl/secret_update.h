@@ -17,8 +17,8 @@ struct SecretUpdate {
   bool has_conflict = false;  ///< after the migration, another manager owns a key that changes
 };
 
-/// Reads the Secret that the call names. `wanted` is the object to apply. Throws as run() does,
-/// but only warns if reading is forbidden.
+/// Reads the Secret that the call names. `wanted` is the object to apply. Throws as run() does.
+/// Without the option `replace`, it also throws if a key would be removed, or reading is forbidden.
 Task<SecretUpdate> plan_secret_update(Call& call, Json wanted);
 
 /// Throws Error(option_invalid) if the option `objects` has a Secret that was read with `keep`.

@@ -24,6 +24,7 @@ Task<LiveSelection> read_selection(Call& call, tool::Command change) {
   get.accepted = {0, 1};
   const tool::Output ran = co_await run(call, std::move(get));
   LiveSelection selection;
+  selection.err = ran.err;
   if (ran.exit != 0) {
     selection.error = diagnose({"kubectl get", {}, ran.err, ran.exit});
   }

@@ -11,6 +11,7 @@ namespace runbook::kubectl {
 struct LiveSelection {
   std::vector<Json> objects;
   std::optional<Error> error;  ///< why some objects could not be read
+  std::string err{};           ///< the stderr of kubectl
 };
 
 /// `change` is the call's own command, from which the manifests are taken.

@@ -4,11 +4,15 @@
 
 #include <algorithm>
 #include <cctype>
+#include <map>
 
+#include "modules/content_check.h"
 #include "modules/declaration.h"
+#include "modules/kubectl/deployed_workloads.h"
 #include "modules/kubectl/outcome.h"
 #include "modules/kubectl/waiting.h"
 #include "modules/kubectl/workload.h"
+#include "modules/kubectl/workload_history.h"
 
 namespace runbook::kubectl {
 
@@ -98,12 +102,35 @@ Json found_ones(const Json& objects) {
   return list;
 }
 
+/// The checks of a wait's workloads by their IDs; nullopt for one that the run has not deployed.
+using ContentChecks = std::map<std::string, std::optional<tool::ContentCheck>>;
+
+void require_own_content(Call& call, const Json& object, ContentChecks& checks) {
+  if (!has_rollouts(kind_name_of(object))) {
+    return;
+  }
+  const std::string id = live_object_id(call, object);
+  const auto [entry, is_new] = checks.try_emplace(id);
+  std::optional<tool::ContentCheck>& check = entry->second;
+  if (is_new && has_deployed(call, object)) {
+    check.emplace(call, id);
+  }
+  if (check) {
+    check->require(workload_content(object), Code::kubernetes_conflict,
+                   kind_name_of(object) + "/" + text_at(object, "/metadata/name"),
+                   rollout_command_text(call, "history", object));
+  }
+}
+
 /// A wait that gives up is a failed check, which the operator is not advised to skip.
 Task<Json> wait_as_check(Call& call, Goal goal) {
+  ContentChecks checks;
+  goal.check = [&](const Json& object) { require_own_content(call, object, checks); };
   try {
     co_return co_await wait_for(call, std::move(goal));
   } catch (Error& error) {
-    if (error.code == Code::kubernetes_not_ready || error.code == Code::kubernetes_will_not_heal) {
+    if (error.code == Code::kubernetes_not_ready || error.code == Code::kubernetes_will_not_heal ||
+        error.code == Code::kubernetes_conflict) {
       error.detail["reads"] = true;
     }
     throw;
@@ -148,7 +175,8 @@ Task<Json> rollout_status(Call& call) {
 
 std::vector<Code> waiting_errors() {
   return with_errors({Code::kubernetes_not_ready, Code::kubernetes_will_not_heal,
-                      Code::kubernetes_not_found, Code::kubernetes_type_unknown});
+                      Code::kubernetes_not_found, Code::kubernetes_type_unknown,
+                      Code::kubernetes_conflict});
 }
 
 Function wait_function() {

@@ -8,15 +8,14 @@
 #include "engine/module/planned_wait.h"
 #include "modules/declaration.h"
 #include "modules/kubectl/concurrent_reads.h"
-#include "modules/kubectl/deployed_workloads.h"
 #include "modules/kubectl/job_status.h"
 #include "modules/kubectl/object_watch.h"
 #include "modules/kubectl/pod_diagnosis.h"
 #include "modules/kubectl/pod_watch.h"
 #include "modules/kubectl/recreated_jobs.h"
 #include "modules/kubectl/revisions.h"
-#include "modules/kubectl/words.h"
 #include "modules/kubectl/workload.h"
+#include "modules/kubectl/workload_history.h"
 
 namespace runbook::kubectl {
 
@@ -53,8 +52,7 @@ std::string in_braces(const std::string& expression) {
 /// After a rollback, a Deployment keeps the condition ProgressDeadlineExceeded until its pods make
 /// progress. The condition names the ReplicaSet that timed out.
 Task<bool> is_deadline_of_earlier_rollout(Call& call, Json deployment) {
-  const std::string name = quoted_after(
-      text_at(named_condition(deployment, "Progressing"), "/message"), "ReplicaSet \"");
+  const std::string name = late_replica_set(deployment);
   if (name.empty()) {
     co_return false;
   }

@@ -78,24 +78,14 @@ for (const [name, { tool, input, command, diff, deploy }] of Object.entries(SUBJ
   });
 }
 
-async function startController(t) {
-  const newProject = await startApiServer(t);
-  const flags = ['--controllers=deployment', '--kubeconfig=.kube/config', '--secure-port=0', '--leader-elect=false'];
-  await (await newProject(t)).serve(['kube-controller-manager', ...flags], ({ output }) => output.includes('Caches are synced'));
-  return newProject;
-}
+const { kinds, newSubject, cases, applyCases } = ROLLBACK_TOOLS.kubectl;
 
-test('rollback sequences on Kubernetes', async (t) => {
-  const newProject = await startController(t);
-  for (const [tool, { kinds, newSubject }] of Object.entries(ROLLBACK_TOOLS)) {
-    await t.test(`rollback sequences of ${tool}`, (inner) => compareRollbacks(inner, kinds, async (owner) => newSubject(await newProject(owner))));
-  }
-});
-
-test('rollback cases on Kubernetes', async (t) => {
-  const newProject = await startController(t);
-  for (const [tool, { cases, newSubject }] of Object.entries(ROLLBACK_TOOLS)) {
-    await t.test(`rollback cases of ${tool}`, (inner) =>
-      checkCases(inner, { ...SHARED_CASES, ...cases }, async (owner) => newSubject(await newProject(owner))));
+test('rollbacks on Kubernetes', async (t) => {
+  const newProject = await startApiServer(t, 'all');
+  const subject = (serverSide) => async (owner) => newSubject(await newProject(owner), serverSide);
+  await t.test('rollback sequences of kubectl', (inner) => compareRollbacks(inner, kinds, subject()));
+  await t.test('rollback cases of kubectl', (inner) => checkCases(inner, { ...SHARED_CASES, ...cases }, subject()));
+  for (const isServerSide of [false, true]) {
+    await t.test(`rollback cases of kubectl apply --server-side=${isServerSide}`, (inner) => checkCases(inner, applyCases, subject(isServerSide)));
   }
 });

@@ -172,7 +172,7 @@ export const kubernetes = {
   'jobs: a rejected manifest keeps the finished Job': rejectedJob,
   'delete: objects of a deleted kind': customObjects('v1', 'kubectl delete -f crd.yaml',
     (finalize) => `exits 1 "$@"; printed RB3109; ${finalize}; "$1" resume`),
-  'delete: objects in an unknown version': customObjects('v2', ':', (finalize) => `exits 1 "$@"; printed RB3112; ${finalize}`),
+  'delete: objects in an unknown version': customObjects('v2', ':', (finalize) => `exits 1 "$@"; printed RB3112; kubectl delete configmap/app --wait=false; ${finalize}`),
   'delete: manifests with a kind fail': deleteWithKind,
   'delete: manifests with a selector': async (project) => {
     project.write('maps.yaml', ['old', 'new'].map((name) => manifest('ConfigMap', { name, labels: { name } })).join(''));

@@ -32,13 +32,13 @@ async function deployment(project) {
   return space;
 }
 
-function rollout(call, args) {
+function rollout(call, args, options = '') {
   return async (project) => {
     const { target, kubectl } = await deployment(project);
     const generation = async () => Number(await kubectl(`get deployment web -o 'jsonpath={.metadata.generation}'`));
     const before = await generation();
     trapTool(project, 'kubectl', real('kubectl'), args);
-    return { call: `kubectl.${call} { 'deployment/web', ${target} }`, count: async () => (await generation()) - before };
+    return { call: `kubectl.${call} { 'deployment/web', ${options}${target} }`, count: async () => (await generation()) - before };
   };
 }
 
@@ -62,7 +62,7 @@ function helm(call, args) {
 
 export const rows = {
   'kubectl.rollout_restart': rollout('rollout_restart', 'patch'),
-  'kubectl.rollout_undo': rollout('rollout_undo', 'undo'),
+  'kubectl.rollout_undo': rollout('rollout_undo', 'patch', `revision = 'previous', `),
   'kubectl.run_job': async (project) => {
     const { target, kubectl } = await namespace(project);
     await kubectl(`create cronjob backup --image=backup:1 --schedule='0 0 29 2 *'`);
@@ -89,7 +89,7 @@ export const rows = {
     };
   },
   'helm.upgrade': helm(`upgrade { 'app', './chart', values = { size = 3 }`, 'upgrade'),
-  'helm.rollback': helm(`rollback { 'app'`, 'rollback'),
+  'helm.rollback': helm(`rollback { 'app', revision = 'previous'`, 'rollback'),
   'helm.run': helm(`run { 'rollback', 'app', '1', timeout = limit`, 'rollback'),
   'helm.uninstall': async (project) => {
     const { target } = await release(project, 1);

@@ -86,7 +86,7 @@ test('kubectl and helm', async (suite) => {
   });
   const UNDO_ON_FAIL = `on_fail(function() k:rollout_undo 'deployment/web' end) ${OLD} ${step('new', `deploy 'v2'`)} ${step('s', 'verify()')}`;
   await scenario('an interrupted rollout_undo in on_fail stops a resume', UNDO_ON_FAIL, null, async (project, kubectl) => {
-    killAfter(project, 'kubectl', 'undo');
+    killAfter(project, 'kubectl', 'patch');
     await failAndRepair(project, { exit: null });
     await startOver(project, await asks(project, 'rollback'));
     assert.equal(await kubectl(IMAGE), 'v2');

@@ -1,6 +1,6 @@
 #!/bin/sh
 # A fake kubectl with the Deployment `web` and the Job `migrate`. Its state is in the working directory:
-#   image     the Deployment's image: `new` after an apply, and `old` after an undo
+#   image     the Deployment's image: `new` after an apply, and `old` after a rollback
 #   job       the Job, which ends as soon as it is created
 #   failure   makes the next Job fail, with this number of successful pods
 
@@ -16,6 +16,11 @@ spec() {
 replica_set() {
   printf '{"kind": "ReplicaSet", "metadata": {"ownerReferences": [{"uid": "web"}],
     "annotations": {"deployment.kubernetes.io/revision": "%s"}}, %s}' "$1" "$(spec "$2")"
+}
+
+deployment() {
+  printf '{"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "web", "namespace": "shop", "uid": "web"}, %s,
+    "status": {"replicas": 1, "updatedReplicas": 1, "availableReplicas": 1}}' "$(spec "$(cat image)")"
 }
 
 create_job() {
@@ -38,13 +43,10 @@ case " $* $input" in
   *' delete '*) if [ -e job ]; then rm job && echo job.batch/migrate; fi ;;
   *' apply '*Job) if [ -e job ]; then echo job.batch/migrate unchanged; else create_job && echo job.batch/migrate created; fi ;;
   *' apply '*) echo new | tee image >>effects && echo deployment.apps/web configured ;;
-  *' undo '*) echo old | tee image >>effects && echo deployment.apps/web rolled back ;;
+  *' patch '*' --type=json '*) echo old | tee image >>effects && deployment ;;
   *' get pods '*) echo '{"items": []}' ;;
   *' get replicasets'*) printf '{"items": [%s, %s]}' "$(replica_set 1 old)" "$(replica_set 2 new)" ;;
-  *' get '*[Dd]eployment*)
-    printf '{"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "web", "namespace": "shop", "uid": "web"}, %s}' \
-      "$(spec "$(cat image)")"
-    ;;
+  *' get '*[Dd]eployment*) deployment ;;
   *' get '*) if [ -e job ]; then cat job; fi ;;
   *) exit 1 ;;
 esac

@@ -9,9 +9,12 @@ const GOGC = '800'; // the tools otherwise spend much of their time collecting g
 export const configMap = (name, data, metadata) => ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, ...metadata }, data });
 export const manifestOf = (objects) => objects.map((object) => `---\n${JSON.stringify(object, null, 1)}\n`).join('');
 
-/** Returns a function that creates a project, and a namespace with its ID. The context's namespace stays "default". */
-export async function startApiServer(t) {
-  const server = new Project(t, { PATH, CONTROL_PLANE: 'api', GOGC });
+/**
+ * Returns a function that creates a project, and a namespace with its ID. The context's namespace stays "default".
+ * With `parts` 'all', the cluster also has controllers and simulated pods.
+ */
+export async function startApiServer(t, parts = 'api') {
+  const server = new Project(t, { PATH, CONTROL_PLANE: parts, GOGC });
   await server.serveReal('control_plane.sh');
   return async (owner) => {
     const project = new Project(owner, { PATH, KUBECACHEDIR: server.path('discovery'), GOGC });

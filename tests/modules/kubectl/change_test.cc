@@ -69,7 +69,7 @@ TEST_CASE("kubectl.scale sets how many pods there are", "[kubectl]") {
 }
 
 TEST_CASE("kubectl.patch merges fields, and says whether that changed anything", "[kubectl]") {
-  KubectlCalls calls({"patch", "patch-again", "patch-bad"});
+  KubectlCalls calls({"patch-valid", "patch", "patch-again", "patch-bad-checked", "patch-bad"});
   Json options = in_web({{"object", "deployment/web"}, {"patch", {{"spec", {{"replicas", 1}}}}}});
   CHECK(calls.run("patch", options) == Json{{"kind", "deployment.apps"},
                                             {"name", "web"},
@@ -98,7 +98,7 @@ TEST_CASE("kubectl.patch of type json is once, of any other idempotent", "[kubec
 
 TEST_CASE("A JSON patch is bound to the object that was looked at, and examined by its manager",
           "[kubectl]") {
-  KubectlCalls calls({"patch-bound"});
+  KubectlCalls calls({"patch-json-valid", "patch-bound"});
   const std::vector<std::string> look{
       "--context=admin", "--namespace=web", "--request-timeout=30s", "get",
       "deployment/web",  "--output=json",   "--show-managed-fields", "--ignore-not-found"};

@@ -168,14 +168,11 @@ TEST_CASE("kubectl.exec tells a failed command from a failed way to it", "[kubec
 
 TEST_CASE("kubectl.exec does not take the command's words for its own", "[kubectl]") {
   KubectlCalls calls({});
-  calls.kubectl.play(
-      "lookup",
-      {"--context=admin", "--namespace=web", "exec", "deployment/web", "--", "curl", "db"}, "",
-      "connection refused\ncommand terminated with exit code 7\n", 7);
+  calls.kubectl.play("lookup", exec_words({"curl", "db"}), "",
+                     exec_stderr("connection refused\ncommand terminated with exit code 7\n"), 7);
   CHECK(calls.error_of("exec", in_container({"curl", "db"})).code == Code::kubernetes_exec_failed);
-  calls.kubectl.play(
-      "cut-off", {"--context=admin", "--namespace=web", "exec", "deployment/web", "--", "migrate"},
-      "", "error: something broke on the way\n", 1);
+  calls.kubectl.play("cut-off", exec_words({"migrate"}), "", "error: something broke on the way\n",
+                     1);
   const Error error = calls.error_of("exec", in_container({"migrate"}));
   CHECK(error.code == Code::tool_failed);
   CHECK(error.effect == EffectDone::unknown);
@@ -184,8 +181,7 @@ TEST_CASE("kubectl.exec does not take the command's words for its own", "[kubect
 TEST_CASE("kubectl.exec that is cut off may have done its work, whatever the command said",
           "[kubectl]") {
   KubectlCalls calls({});
-  const std::vector<std::string> argv{
-      "--context=admin", "--namespace=web", "exec", "deployment/web", "--", "migrate"};
+  const std::vector<std::string> argv = exec_words({"migrate"});
   calls.kubectl.play("said", argv, "", "old.sql not found\nerror: unexpected EOF\n", 1);
   calls.kubectl.play("printed", argv, "1 of 2\n", "Error from server (NotFound): pods \"a\"\n", 1);
   calls.kubectl.play("chosen", argv, "",
@@ -200,9 +196,8 @@ TEST_CASE("kubectl.exec that is cut off may have done its work, whatever the com
 
 TEST_CASE("kubectl.exec knows the exit status behind a last line that does not end", "[kubectl]") {
   KubectlCalls calls({});
-  calls.kubectl.play("endless",
-                     {"--context=admin", "--namespace=web", "exec", "deployment/web", "--", "ask"},
-                     "", "sorrycommand terminated with exit code 3\n", 3);
+  calls.kubectl.play("endless", exec_words({"ask"}), "",
+                     exec_stderr("sorrycommand terminated with exit code 3\n"), 3);
   const Json ran = calls.run("exec", in_container({"ask"}, {{"check", false}}));
   CHECK(ran.at("code") == 3);
   CHECK(ran.at("stderr") == "sorry");
@@ -256,14 +251,14 @@ TEST_CASE("kubectl.cp says what is missing here or there, where kubectl itself e
 
 TEST_CASE("kubectl.exec has an unknown outcome after a signal or a lost connection", "[kubectl]") {
   KubectlCalls calls({});
-  const std::vector<std::string> argv{
-      "--context=admin", "--namespace=web", "exec", "deployment/web", "--", "migrate"};
-  calls.kubectl.play("pipe", argv, "", "command terminated with exit code 141\n", 141);
+  const std::vector<std::string> argv = exec_words({"migrate"});
+  calls.kubectl.play("pipe", argv, "", exec_stderr("command terminated with exit code 141\n"), 141);
   calls.kubectl.play("lost", argv, "",
                      "error: error reading from error stream: read tcp 10.0.0.1:5->10.0.0.2:443: "
                      "read: no route to host\n",
                      1);
-  calls.kubectl.play("killed", argv, "", "command terminated with exit code 137\n", 137);
+  calls.kubectl.play("killed", argv, "", exec_stderr("command terminated with exit code 137\n"),
+                     137);
   CHECK(calls.error_of("exec", in_container({"migrate"})).effect == EffectDone::none);
   CHECK(calls.error_of("exec", in_container({"migrate"})).effect == EffectDone::unknown);
   const Error killed = calls.error_of("exec", in_container({"migrate"}));

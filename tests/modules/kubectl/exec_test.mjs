@@ -1,9 +1,11 @@
 // kubectl.exec and kubectl.cp with a real container: sh tests/real/kubelet/cluster.sh node THIS_FILE
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { Project, top } from '../../support/project.mjs';
+import { Project, runbook, top } from '../../support/project.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { assertCopied, writeRecipe } from '../../conformance/streams.mjs';
 
 test('commands and files in a container', async (suite) => {
@@ -45,6 +47,24 @@ test('commands and files in a container', async (suite) => {
     assertCopied(project, 'out');
   });
 
+  await suite.test('no shell interprets the arguments, or adds to the output', async (t) => {
+    const project = projectWith(t, String.raw`local ran = k:exec { 'echo', '$HOME;', 'a\\nb', '', '*', object = '${pod}' }
+      assert(ran.stdout == '$HOME; a\\nb  *\n' and ran.stderr == '', ran.stdout .. ran.stderr)
+      assert(k:exec { 'sh', '-c', 'printf err >&2', object = '${pod}' }.stderr == 'err')
+      assert(k:exec { 'exit', '0', object = '${pod}', check = false }.code == 127)`);
+    assert.doesNotMatch(await project.exits(0, 'run', 'r.lua'), /warning/);
+  });
+
+  await suite.test('exec works in an image without a shell', async (t) => {
+    await kubectl('run bare --image=localhost/pause:1');
+    await kubectl('wait pod/bare --for=condition=Ready --timeout=3m');
+    const project = projectWith(t, `k:exec { 'sleep', '0', object = 'pod/bare', stdout_file = 'out' }
+      return k:exec { 'sleep', 'never', object = 'pod/bare', check = false }.code`);
+    const output = await project.exits(0, 'run', 'r.lua');
+    assert.match(output, /result: 1/);
+    assert.doesNotMatch(output, /warning/);
+  });
+
   await suite.test('cp copies a file in both directions', async (t) => {
     const project = projectWith(t, `k:cp { '${pod}', path = 'copy', upload = 'in' }
       k:cp { '${pod}', path = 'copy', download = 'out' }`);
@@ -74,5 +94,18 @@ test('commands and files in a container', async (suite) => {
     const project = projectWith(t, `k:cp { '${pod}', path = 'missing', download = 'out' }`);
     assert.match(await project.exits(1, 'run', 'r.lua'), /missing does not exist in the container/);
     assert.ok(!project.exists('out'));
+  });
+
+  // This is the last case, because it stops a node.
+  await suite.test('a connection to the node that closes leaves the outcome unknown', async (t) => {
+    const project = projectWith(t, `k:exec { 'sh', '-c', 'echo first; touch started; sleep 60; echo second', object = '${pod}', stdout_file = 'dump' }`);
+    const session = project.start(runbook, 'run', 'r.lua');
+    await waitUntil(async () => (await kubectl(`exec ${pod} -- ls`)).includes('started'), { process: session });
+    const node = await kubectl(`get ${pod} --output=jsonpath={.spec.nodeName}`);
+    process.kill(Number(readFileSync(join(RUNBOOK_TEST_CLUSTER, node, 'kubelet.pid'), 'utf8')), 'SIGKILL');
+    const { code, output } = await session.ended;
+    assert.notEqual(code, 0, output);
+    assert.ok(!project.exists('dump'));
+    assert.match(await project.exits(11, 'resume'), /cannot check whether the command/);
   });
 });

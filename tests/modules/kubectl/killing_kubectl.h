@@ -13,17 +13,17 @@ enum class Moment { before, during, after };
 
 class KillingKubectl {
  public:
-  /// The first command in whose arguments `words` stand: "--type=json", "rollout undo".
+  /// The first command in whose arguments `words` stand: "--type=json". Dry runs do not count.
   KillingKubectl(const ControlPlane& plane, Moment moment, const std::string& words)
       : environment_(plane.environment()) {
     constexpr const char* kActs[] = {"kill -9 $PPID; sleep 60",
                                      "\"$real\" \"$@\" & kill -9 $PPID; wait",
                                      "\"$real\" \"$@\" >/dev/null; kill -9 $PPID; sleep 60"};
     const std::string real = (real_cache() / "bin/kubectl").string();
-    folder_.write("kubectl", "#!/bin/sh\nreal=" + real + "\ncase \" $* \" in *\"" + words +
-                                 "\"*) if mkdir \"$(dirname \"$0\")/killed\" 2>/dev/null; then " +
-                                 kActs[static_cast<int>(moment)] +
-                                 "; fi ;; esac\nexec \"$real\" \"$@\"\n");
+    folder_.write("kubectl",
+                  "#!/bin/sh\nreal=" + real + "\ncase \" $* \" in *--dry-run*) ;; *\"" + words +
+                      "\"*) if mkdir \"$(dirname \"$0\")/killed\" 2>/dev/null; then " +
+                      kActs[static_cast<int>(moment)] + "; fi ;; esac\nexec \"$real\" \"$@\"\n");
     std::filesystem::permissions(folder_.path() / "kubectl", std::filesystem::perms::owner_all);
     environment_["PATH"] = folder_.path().string() + ":" + environment_.at("PATH");
   }

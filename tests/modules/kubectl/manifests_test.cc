@@ -135,7 +135,8 @@ TEST_CASE("A secret in an argument of kubectl is refused, in a manifest it is no
 
 TEST_CASE("kubectl.delete says what it deleted, and what is gone already is no failure",
           "[kubectl]") {
-  KubectlCalls calls({"delete", "delete-gone", "delete-file", "delete-pods", "delete-namespace"});
+  KubectlCalls calls(
+      {"delete", "delete-gone", "get-file", "delete-file", "delete-pods", "delete-namespace"});
   CHECK(calls.run("delete", in_web({{"object", "service/web"}})) ==
         Json::array({outcome("service", "web", "deleted")}));
   CHECK(calls.run("delete", in_web({{"object", "service/web"}})) == Json::array());

@@ -138,7 +138,7 @@ end)
 TEST_CASE("A rollout cut off before, while or after it is restarted or taken back is settled",
           "[.kubernetes]") {
   const Moment moment = GENERATE(Moment::before, Moment::during, Moment::after);
-  const std::string words = GENERATE("rollout undo", "patch deployment/web");
+  const std::string words = GENERATE("--type=json", "--type=merge");
   INFO(words << ", moment " << static_cast<int>(moment));
   const PodsProject project(std::string(kRolledTwice) + R"lua(
 step("back", function() return cluster:rollout_undo("deployment/web") end)

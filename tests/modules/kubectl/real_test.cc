@@ -197,7 +197,10 @@ TEST_CASE("The examples of kubectl's primitives run", "[.kubernetes]") {
                  "--from-literal=password=hunter2-hunter2"});
   plane.kubectl({"-n", "web", "run", "web-1", "--image", "example.test/web:1"});
   plane.kubectl({"-n", "web", "apply", "-f", manifests.string()});
-  plane.kubectl({"-n", "web", "wait", "pod", "--all", "--for=condition=Ready", "--timeout=30s"});
+  plane.kubectl({"-n", "web", "rollout", "status", "deployment/web"});
+  plane.kubectl({"-n", "web", "set", "env", "deployment/web", "RELEASE=2"});  // for rollout_undo
+  plane.kubectl({"-n", "web", "rollout", "status", "deployment/web"});
+  plane.kubectl({"-n", "web", "wait", "pod/web-1", "--for=condition=Ready", "--timeout=30s"});
   for (const Function& function : kubectl_module().functions) {
     if (function.name == "cp") {
       continue;  // needs a real container: exec_test.mjs runs it

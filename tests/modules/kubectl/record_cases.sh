@@ -112,6 +112,10 @@ whole label-missing label namespace/nope a=b
 web label-selected label pods --selector=app=web tier=front
 web annotate annotate deployment/web owner=ops
 web scale scale deployment/web --replicas=3
+printf '{"spec":{"replicas":1}}' | web patch-valid patch deployment/web --type=strategic --patch-file=/dev/stdin --dry-run=server
+printf '{"spec":{"replicas":"x"}}' | web patch-bad-checked patch deployment/web --type=merge --patch-file=/dev/stdin --dry-run=server
+printf '[{"op":"add","path":"/metadata/annotations/a","value":"b"}]' |
+  web patch-json-valid patch deployment/web --type=json --patch-file=/dev/stdin --dry-run=server
 printf '{"spec":{"replicas":1}}' | web patch patch deployment/web --type=strategic --patch-file=/dev/stdin
 printf '{"spec":{"replicas":1}}' | web patch-again patch deployment/web --type=strategic --patch-file=/dev/stdin
 printf '{"spec":{"replicas":"x"}}' | web patch-bad patch deployment/web --type=merge --patch-file=/dev/stdin
@@ -128,6 +132,7 @@ lasting delete-held delete --wait=true --timeout=2s --ignore-not-found --output=
 lasting delete-pods delete --wait=false --ignore-not-found --output=name pods --selector=app=web
 lasting delete delete --wait=true --timeout=600s --ignore-not-found --output=name service/web
 lasting delete-gone delete --wait=true --timeout=600s --ignore-not-found --output=name service/web
+whole get-file get --ignore-not-found --output=json --namespace=web --filename=manifests/web.yaml
 lasting delete-file delete --wait=true --timeout=600s --ignore-not-found --output=name --filename=manifests/web.yaml
 keep delete-namespace --context=admin delete --wait=false --ignore-not-found --output=name namespace/web
 whole namespace-terminating get namespace/web --output=json --ignore-not-found

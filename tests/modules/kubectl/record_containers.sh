@@ -21,8 +21,9 @@ quietly wait deployment/web --for=condition=Available --timeout=3m
 quietly run web-0 --image=localhost/runbook:1
 quietly wait pod/web-0 --for=condition=Ready --timeout=3m
 
-record exec-fails exec deployment/web -- sh -c 'echo out; echo sorry >&2; exit 7'
-printf 'some input' | record exec-reads exec deployment/web --stdin -- cat
+exec_script=$(sed -n 's/^ *R"sh(\(.*\))sh";*$/\1/p' ../../../modules/kubectl/exec_shell.h | tr -d '\n')
+record exec-fails exec deployment/web -- sh -c "$exec_script" sh sh -c 'echo out; echo sorry >&2; exit 7'
+printf 'some input' | record exec-reads exec deployment/web --stdin -- sh -c "$exec_script" sh cat
 record cp-up cp manifests/web.yaml web-0:web.yaml
 record cp-down cp web-0:web.yaml copy.yaml.coming
 rm copy.yaml.coming

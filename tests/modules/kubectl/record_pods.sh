@@ -45,7 +45,7 @@ quietly wait pod/lonely --for=condition=PodScheduled=False --timeout=10s
 web lonely get pod/lonely --output=json
 until pod_events lonely-events && grep -q FailedScheduling "$folder/lonely-events.out"; do sleep 0.1; done
 lasting logs-lonely logs pod/lonely --tail=200 --follow
-lasting exec-lonely exec pod/lonely -- true
+lasting exec-lonely exec pod/lonely -- sh -c "$exec_script" sh true
 lasting port-forward-lonely port-forward --address=127.0.0.1 pod/lonely 40123:80
 
 # Rollouts
@@ -54,10 +54,7 @@ printf '{"spec":{"template":{"metadata":{"annotations":{"kubectl.kubernetes.io/r
   web rollout-restart patch deployment/web --type=merge --patch-file=/dev/stdin --output=json
 web rollout-after get deployment/web --output=json --ignore-not-found
 quietly rollout status deployment/web --timeout=30s
-web rollout-revisions get replicasets.apps --selector=app=web --output=json
-web rollout-undo rollout undo deployment/web --to-revision=1
-web rollout-undone get deployment/web --output=json --ignore-not-found
-web rollout-undo-again rollout undo deployment/web --to-revision=1
+quietly rollout undo deployment/web --to-revision=1
 web rollout-pod get pod/lonely --output=json --ignore-not-found
 
 # In containers
@@ -66,11 +63,11 @@ quietly wait pod/web-0 --for=condition=Ready --timeout=30s
 web logs logs deployment/web --tail=200
 web logs-previous logs pod/web-0 --tail=200 --previous
 web logs-missing logs pod/nope --tail=200
-lasting exec exec deployment/web -- sh -c 'echo out; echo err >&2'
-lasting exec-missing exec pod/nope -- true
-lasting exec-container exec deployment/web --container=nope -- true
-keep exec-forbidden --context=nobody --namespace=web exec deployment/web -- true
-keep exec-unreachable --context=nowhere --namespace=web exec deployment/web -- true
+lasting exec exec deployment/web -- sh -c "$exec_script" sh sh -c 'echo out; echo err >&2'
+lasting exec-missing exec pod/nope -- sh -c "$exec_script" sh true
+lasting exec-container exec deployment/web --container=nope -- sh -c "$exec_script" sh true
+keep exec-forbidden --context=nobody --namespace=web exec deployment/web -- sh -c "$exec_script" sh true
+keep exec-unreachable --context=nowhere --namespace=web exec deployment/web -- sh -c "$exec_script" sh true
 lasting port-forward-missing port-forward --address=127.0.0.1 service/nope 40123:80
 
 quietly delete namespace web --wait=false

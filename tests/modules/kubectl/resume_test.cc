@@ -28,11 +28,6 @@ struct Resumed {
   FakeTool kubectl{"kubectl", recorded_kubectl()};
 };
 
-constexpr const char* kUndo =
-    "step('take back', function()\n"
-    "  return kubectl.rollout_undo { 'deployment/web', context = 'admin', namespace = 'web' }\n"
-    "end)\n";
-
 std::string forward_recipe(int port) {
   return "local reached = step('reach it', function()\n"
          "  return kubectl.port_forward { 'service/web', port = 80, local_port = " +
@@ -53,35 +48,6 @@ std::string forwarding(int port) {
 }
 
 }  // namespace
-
-TEST_CASE("A rollout that was taken back as the run was killed is not taken back again",
-          "[kubectl]") {
-  Resumed run(kUndo);
-  run.kubectl.play({"rollout-after", "rollout-revisions", "rollout-undo", "rollout-undone"});
-  run.kubectl.before("rollout-undo", "kill -9 $PPID");
-  CHECK(run.type({"run", "r.lua"}).exit == 128 + SIGKILL);
-  const Ran resumed = run.type({"resume", "@last"});
-  INFO(resumed.err);
-  CHECK(resumed.exit == 0);
-  CHECK(run.kubectl.played() == std::vector<std::string>{"rollout-after", "rollout-revisions",
-                                                         "rollout-undo", "rollout-undone"});
-}
-
-TEST_CASE("A rollout that was not taken back when the run was killed is now", "[kubectl]") {
-  Resumed run(kUndo);
-  run.kubectl.play({"rollout-after", "rollout-revisions"});
-  run.kubectl.play("killed",
-                   {"--context=admin", "--namespace=web", "--request-timeout=30s", "rollout",
-                    "undo", "deployment/web", "--to-revision=1"},
-                   "");
-  run.kubectl.play({"rollout-undo"});
-  run.kubectl.before("killed", "kill -9 $PPID");
-  CHECK(run.type({"run", "r.lua"}).exit == 128 + SIGKILL);
-  const Ran resumed = run.type({"resume", "@last"});
-  INFO(resumed.err);
-  CHECK(resumed.exit == 0);
-  CHECK(run.kubectl.played().back() == "rollout-undo");
-}
 
 TEST_CASE("A port that is forwarded is a service of the run", "[kubectl]") {
   const int port = free_port();
@@ -140,10 +106,10 @@ TEST_CASE("A command in a container that was cut off asks, unless the recipe say
       more +
       " }.code\n"
       "end)\n");
-  const std::vector<std::string> words{
-      "--context=admin", "--namespace=web", "exec", "deployment/web", "--", "migrate"};
+  const std::vector<std::string> words = exec_words({"migrate"});
   run.kubectl.play("killed", words, "");
-  run.kubectl.play("migrated", words, "done\n");
+  run.kubectl.play("migrated", words, "done\n",
+                   exec_stderr("command terminated with exit code 0\n"));
   run.kubectl.before("killed", "kill -9 $PPID");
   CHECK(run.type({"run", "r.lua"}).exit == 128 + SIGKILL);
   const Ran resumed = run.type({"resume", "@last"});

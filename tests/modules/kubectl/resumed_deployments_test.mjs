@@ -130,8 +130,7 @@ describe('resumed deployments', { concurrency: 4 }, () => {
       [`k:patch('deployment/web', { spec = { replicas = -1 } })`, '2'],
       [`k:apply 'valid.json' ${settle} k:apply 'invalid.json'`, '2'],
       [`k:apply 'valid.json' ${settle} k:rollout_undo 'deployment/web' ${settle}`, '2'],
-      ['', '3'],
-      [`k:run { 'apply', '-f', 'object.json' } ${settle} k:apply 'invalid.json'`, '3'],
+      [`k:apply 'object.json' k:run { 'apply', '-f', 'valid.json' } ${settle} k:apply 'invalid.json'`, '2'],
     ]) {
       project.recipe(`pcall(step, 'update', function() ${update} end) step('revert', function() k:rollout_undo 'deployment/web' ${settle} end)`);
       await project.run(0);
@@ -162,7 +161,7 @@ describe('resumed deployments', { concurrency: 4 }, () => {
     status = 200;
     await project.run(0, `-p tag=4 -p url=${url}`);
     assert.equal(await liveTag(project), '4');
-    project.step(`h:rollback 'shop'`);
+    project.step(`h:rollback { 'shop', revision = 'previous' }`);
     await project.run(0);
     assert.equal(await liveTag(project), '2');
   });

@@ -143,12 +143,6 @@ const CASES = {
     await project.sh(`kubectl create serviceaccount web -n kube-public; kubectl label serviceaccount/web -n kube-public id=${project.id}`);
     await run(project, 0, `k:wait { kind = 'sa', selector = 'id=${project.id}', all_namespaces = true, jsonpath = '.metadata.name', timeout = '1ms' }`);
   },
-  async 'applying an object that is being deleted leaves a warning'(project) {
-    project.write('m.yaml', manifestOf([configMap('held', {}, { namespace: project.id, finalizers: ['example.test/hold'] })]));
-    await project.sh('kubectl apply -f m.yaml; kubectl delete -f m.yaml --wait=false');
-    await run(project, 0, `k:apply 'm.yaml'`);
-    assert.match(await project.exits(0, 'status', '@last'), /held which is currently being\s+deleted/);
-  },
   async 'rollout_status waits despite the deadline of an earlier rollout'(project) {
     await createLateDeployment(project, 'web:2');
     assert.match(await run(project, 1, `k:rollout_status { 'deployment/web', timeout = '1ms' }`), /RB3109.*has not made progress yet/);

@@ -62,17 +62,15 @@ step('change', function() ${body} end)`);
     assert.equal(await project.sh('kubectl get pod db-0 -o jsonpath={..image}'), 'good');
   });
 
-  await t.test('create_secret names the keys that it removes, and removes the annotation', async () => {
+  await t.test('create_secret replaces the keys of kubectl apply, and removes the annotation', async () => {
     await applySecret('db', { data: { user: base64('app'), password: base64('old') } });
     write(`k:create_secret { 'db', { password = 'new' }, labels = { age = 'new' } }`);
-    for (const command of ['plan', 'run']) {
-      assert.match(await project.exits(0, command, 'r.lua'), /removes these keys from secret\/db: user\./);
-    }
+    assert.match(await project.exits(1, 'run', 'r.lua'), /would\s+remove\s+these\s+keys\s+from\s+secret\/db:\s+user\./);
+    write(`k:create_secret { 'db', { password = 'new' }, labels = { age = 'new' }, replace = true }`);
+    assert.match(await project.exits(0, 'plan', 'r.lua'), /removes the key user from secret\/db/);
+    await project.exits(0, 'resume');
     const { data, metadata } = await live('db');
     assert.deepEqual([data, metadata.labels, metadata.annotations], [{ password: base64('new') }, { team: 'a', age: 'new' }, undefined]);
-    write(`k:create_secret('db', { token = 'newer' })`);
-    assert.match(await project.exits(0, 'run', 'r.lua'), /secret\/db: password\./);
-    assert.deepEqual((await live('db')).data, { token: base64('newer') });
   });
 
   await t.test('create_secret updates a Secret that was applied with stringData', async () => {
@@ -99,7 +97,7 @@ step('change', function() ${body} end)`);
     await t.test(`a JSON patch exits with ${exit} after a concurrent change of the ${field}`, async () => {
       await project.sh(`kubectl create ingress ${field} --rule=first/=web:80`);
       const real = join(cache, 'bin/kubectl');
-      project.install('kubectl', `case "$*" in *--type=json*) ${real} patch ingress/${field} ${change} >/dev/null;; esac; exec ${real} "$@"`);
+      project.install('kubectl', `case "$*" in *--field-manager=*) ${real} patch ingress/${field} ${change} >/dev/null;; esac; exec ${real} "$@"`);
       write(`k:patch { 'ingress/${field}', { { op = 'add', path = '/spec/rules/-', value = { host = 'added' } } }, type = 'json' }`);
       await project.exits(exit, 'run', 'r.lua', '--fresh');
       assert.equal((await project.sh(`kubectl get ingress/${field} -o jsonpath={.spec.rules[*].host}`)).trim(), names.join(' '));

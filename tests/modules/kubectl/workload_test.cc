@@ -158,12 +158,4 @@ TEST_CASE(
   CHECK(template_print(of_set) != template_print(of_object));
 }
 
-TEST_CASE("kubectl rollouts: the revision before is the newest but one, or the one that is named") {
-  const std::vector<Revision> all{{1, "a"}, {4, "b"}, {9, "c"}};
-  CHECK(revision_before(all, std::nullopt)->number == 4);
-  CHECK(revision_before(all, 1)->print == "a");
-  CHECK_FALSE(revision_before(all, 2).has_value());
-  CHECK_FALSE(revision_before({{1, "a"}}, std::nullopt).has_value());
-}
-
 }  // namespace runbook::kubectl
