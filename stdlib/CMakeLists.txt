@@ -10,7 +10,7 @@ runbook_embed(stdlib_source stdlib_files ${CMAKE_CURRENT_SOURCE_DIR}
   test/data.lua test/files.lua test/cluster.lua test/chain.lua test/nodes.lua
   test/cluster/asking.lua test/cluster/changes.lua test/cluster/comparing.lua test/cluster/defaults.lua test/cluster/kinds.lua
   test/cluster/merging.lua test/cluster/pods.lua test/cluster/quotas.lua test/cluster/redaction.lua test/cluster/rules.lua
-  test/cluster/jobs.lua test/cluster/running.lua test/cluster/selection.lua test/cluster/waiting.lua test/cluster/world.lua
+  test/cluster/jobs.lua test/cluster/rollouts.lua test/cluster/running.lua test/cluster/selection.lua test/cluster/waiting.lua test/cluster/world.lua
   test/chain/deployments.lua test/chain/ledger.lua test/chain/signatures.lua test/nodes/jobs.lua test/nodes/keys.lua test/server.lua)
 
 # What every session runs is there as bytecode, too: to compile it would take a tenth of a short run.

@@ -139,7 +139,8 @@ end
 
 -- The options alone, with the time and the folder of the run: what else a call tells has names that options have, too.
 local function options_of(call)
-  local options = { at = call.at, folder = call.folder, step = call.step }
+  local options = { at = call.at, folder = call.folder, step = call.step, run = call.run }
+  options.follows_failure = call.follows_failure
   for name, value in pairs(call) do
     if not is_null(value) then
       options[name] = value

@@ -66,6 +66,7 @@ end
 local function call_of(run, said)
   return setmetatable(said.options, { __index = {
     step = said.step, at = said.at / 1000, folder = run.folder, session = run.project.sessions, run = run.position,
+    follows_failure = run.has_failed_call,
   } })
 end
 
@@ -111,7 +112,7 @@ function reply.call(run, said)
   local failed = failure.of(result)
   local answer = failed and { error = failed, unknown = failed.unknown } or { result = result }
   note(run, said, result)
-  run.answered[said.token] = answer
+  run.answered[said.token], run.has_failed_call = answer, run.has_failed_call or failed ~= nil
   note_outcome(run, said, outcome_of(answer))
   return not dies(run, said) and answer or nil
 end

@@ -2,7 +2,7 @@
 
 local helpers = ...
 local data, merging, rules = helpers.part 'data', helpers.part 'cluster/merging', helpers.part 'cluster/rules'
-local waiting, differences = helpers.part 'cluster/waiting', helpers.part 'cluster/comparing'
+local rollouts, differences = helpers.part 'cluster/rollouts', helpers.part 'cluster/comparing'
 local quotas = helpers.part 'cluster/quotas'
 local selection = helpers.part 'cluster/selection'
 local crypto = require 'crypto'
@@ -56,8 +56,9 @@ return function(asking)
     elseif call.server_side then
       local record = world:insert(kind, manifest)
       rules.take_over(record, call.field_manager or 'kubectl', manifest)
+      rollouts.note_creation(call, record)
     else
-      world:insert(kind, with_copy(data.copy(manifest), manifest))
+      rollouts.note_creation(call, world:insert(kind, with_copy(data.copy(manifest), manifest)))
     end
     return call.server_side and 'serverside-applied' or 'created'
   end
@@ -80,13 +81,16 @@ return function(asking)
   -- Makes an object be as the manifest says, unless nothing is to be changed.
   local function update(call, record, manifest)
     local manager = call.field_manager or 'kubectl'
-    if call.server_side and not call.force_conflicts then
+    if record.gone_at then
+      data.refuse('RB3111', ('kubectl apply: the object "%s" is being deleted, and will disappear'):format(
+        manifest.metadata.name), 'wait until it is gone, then runbook resume')
+    elseif call.server_side and not call.force_conflicts then
       rules.check_managers(record, manager, manifest)
     end
     local changed = merged(call, record, manifest)
     local is_same = data.equal(changed, record.object)
     if not call.dry_run then
-      world:change(record, changed)
+      rollouts.change(world, call, record, changed, true)
       if call.server_side then
         rules.take_over(record, manager, manifest)
       end
@@ -177,6 +181,15 @@ return function(asking)
       end
       encoded[key] = crypto.base64_encode(call.data[key])
     end
+    local record = world:record(world.kinds.by_kind.Secret, call.namespace, call.name)
+    local removed = {}
+    for _, key in ipairs(data.keys(record and data.at(record, 'applied', 'kubectl', 'data'))) do
+      removed[#removed + 1] = not encoded[key] and key or nil
+    end
+    if removed[1] and not call.replace then
+      data.refuse('RB3107', ('create_secret would remove these keys from secret/%s: %s. Nothing was changed'):format(
+        call.name, table.concat(removed, ', ')), 'pass them too, or set replace = true')
+    end
     local object = { apiVersion = 'v1', kind = 'Secret', type = call.type, data = encoded }
     object.metadata = metadata_of(call)
     local options = { namespace = call.namespace, server_side = true, force_conflicts = call.force_conflicts }
@@ -205,11 +218,11 @@ return function(asking)
   local function records_to_delete(call)
     if asking.has_manifests(call) then
       asking:check_place(call, 'delete')
-      local found = {}
-      for _, manifest in ipairs(asking:manifests(call, 'delete')) do
-        local kind = world.kinds:find(manifest.object.kind, 'delete')
-        local namespace = namespace_of(call, kind, manifest.object)
-        if selection.selects(call.selector, manifest.object.metadata.labels) then
+      local found, manifests = {}, asking:manifests(call, 'delete')
+      for _, manifest in ipairs(manifests) do
+        local kind = world.kinds:of_deleted(manifest.object, manifests)
+        local namespace = kind and namespace_of(call, kind, manifest.object)
+        if kind and selection.selects(call.selector, manifest.object.metadata.labels) then
           found[#found + 1] = world:record(kind, namespace, manifest.object.metadata.name)
         end
       end
@@ -292,7 +305,7 @@ return function(asking)
     if not data.at(record.object, 'spec', 'replicas') then
       data.refuse('RB3104', 'kubectl scale: not found in the cluster: the server could not find the requested resource')
     end
-    world:change(record, merging.merge(record.object, { spec = { replicas = call.replicas } }))
+    rollouts.change(world, call, record, merging.merge(record.object, { spec = { replicas = call.replicas } }), false)
     world:settle()
     return asking.outcome(call, record.kind, record.object.metadata.name, 'scaled')
   end
@@ -316,7 +329,8 @@ return function(asking)
     local before = record.object
     rules.check_object('patch', changed)
     rules.check_change('patch', before, world.completed(record, changed))
-    local is_changed = world:change(record, changed)
+    local is_release = helpers.json.encode(patch):find('template', 1, true) ~= nil
+    local is_changed = rollouts.change(world, call, record, changed, is_release)
     rules.note_manager(record, 'kubectl-patch', before)
     world:settle()
     local outcome = asking.outcome(call, record.kind, record.object.metadata.name, 'patched')
@@ -324,54 +338,12 @@ return function(asking)
     return outcome
   end
 
-  -- What is to be rolled out anew, or back.
-  local function one_to_roll(call, primitive)
-    local record = asking:find(call, 'get')
-    if not record then
-      data.refuse('RB3104', ('kubectl %s: %s does not exist in namespace %s'):format(
-        primitive, call.object, call.namespace))
-    end
-    waiting.check_rollout(record.object)
-    if record.object.spec.paused then
-      data.refuse('RB3106', ('kubectl %s: %s is paused'):format(primitive, call.object),
-        'kubectl rollout resume ' .. call.object)
-    end
-    return record
-  end
-
   function M.rollout_restart(call)
-    local record = one_to_roll(call, 'rollout_restart')
-    local at = data.timestamp(world.now):gsub('Z$', ('.%03dZ'):format(world.now % 1 * 1000))
-    record.restarts = (record.restarts or 0) + 1
-    local annotations = { ['kubectl.kubernetes.io/restartedAt'] = at }
-    local patch = { spec = { template = { metadata = { annotations = annotations } } } }
-    world:change(record, merging.merge(record.object, patch))
-    world:settle()
-    local result = asking.identity(record)
-    result.restarted_at, result.generation = at, record.object.metadata.generation
-    return result
+    return rollouts.restart(asking, call)
   end
 
   function M.rollout_undo(call)
-    local record = one_to_roll(call, 'rollout_undo')
-    local revisions = record.revisions
-    local now, before = revisions[#revisions], not call.revision and revisions[#revisions - 1] or nil
-    for _, revision in ipairs(revisions) do
-      before = revision.number == call.revision and revision or before
-    end
-    if not before then
-      data.refuse('RB3104', ('kubectl rollout_undo: %s has no %s'):format(
-        call.object, call.revision and 'revision ' .. call.revision or 'earlier revision'),
-        'kubectl rollout history ' .. call.object)
-    end
-    local changed = data.copy(record.object)
-    changed.spec.template = data.copy(before.content)
-    local from, to = now.number, before.number
-    world:change(record, changed)
-    world:settle()
-    local result = asking.identity(record)
-    result.from, result.to = from, to
-    return result
+    return rollouts.undo(asking, call)
   end
 
   return M

@@ -96,6 +96,28 @@ function Kinds:of(manifest)
   return self.by_kind[manifest.kind .. (group == '' and '' or '.' .. group)]
 end
 
+--- Returns the kind of a manifest to delete, or nil if the kind is gone. Fails for an unknown kind whose API group
+--- exists, unless one of the `manifests` defines it.
+--- @param manifest table
+--- @param manifests { object: table }[]
+--- @return table?
+function Kinds:of_deleted(manifest, manifests)
+  local kind, group = self:of(manifest), manifest.apiVersion:match '^(.-)/' or ''
+  for _, other in ipairs(manifests) do
+    local spec = other.object.kind == 'CustomResourceDefinition' and other.object.spec
+    if spec and spec.group == group and spec.names.kind == manifest.kind then
+      return kind
+    end
+  end
+  for _, known in pairs(kind and {} or self.by_kind) do
+    if known.group == group then
+      data.refuse('RB3112', ('kubectl delete: the cluster has no kind %s in %s; nothing was deleted'):format(
+        manifest.kind, manifest.apiVersion), 'correct apiVersion and kind')
+    end
+  end
+  return kind
+end
+
 --- All that Kubernetes has, and `more`: 'Widget.example.com', with * behind the kind if it is in no namespace.
 return function(more)
   local kinds = setmetatable({ by_kind = {}, by_word = {} }, Kinds)

@@ -237,6 +237,9 @@ function M.wait(goal)
     end
     local troubles = missing and not progress.over and troubles_of(wait, missing) or {}
     if progress.over or world.now >= deadline or troubles[1] and troubles[1].over then
+      if missing then
+        missing.failed_wait = missing.template
+      end
       give_up(wait, goal, progress, troubles)
     end
     world:settle(math.min(world.now + pause, deadline))

@@ -103,11 +103,55 @@ step('a restart makes new pods, and an undo takes a template back', function()
   test.equal(cluster.rollout_restart { object = 'deployment/web' }.generation, 3)
   test.equal(cluster.state()['web/deployment.apps/web'].restarts, 1)
   local undone = cluster.rollout_undo { object = 'deployment/web' }
-  test.equal({ undone.from, undone.to }, { 3, 2 })
-  test.equal(cluster.rollout_undo { object = 'deployment/web', revision = 1 }.to, 1)
+  test.equal({ undone.from, undone.to }, { 3, 1 })
+  test.equal(cluster.get { object = 'deploy/web' }.status.readyReplicas, 2)
+  test.failed(cluster.rollout_undo { object = 'deployment/web' }, 'RB3104', 'had no working revision')
+  test.equal(cluster.rollout_undo { object = 'deployment/web', revision = 2 }.to, 2)
+  test.equal(cluster.rollout_undo { object = 'deployment/web', revision = 'previous' }.to, 4)
   test.equal(cluster.get { object = 'deploy/web' }.spec.template.spec.containers[1].image, 'site/web:1')
   test.failed(cluster.rollout_undo { object = 'deployment/web', revision = 9 }, 'RB3104', 'has no revision 9')
   test.failed(cluster.rollout_restart { object = 'pod/web' }, 'RB3104', 'pod/web does not exist in namespace web')
+end)
+
+step('a rollback reverts only the changes of its own run', function()
+  local cluster = cluster_with { broken = { 'web:3' } }
+  local function undo(call)
+    call.object = 'deployment/web'
+    return cluster.rollout_undo(call)
+  end
+  cluster.apply { objects = { web }, run = 1 }
+  cluster.rollout_status { object = 'deployment/web' }
+  test.failed(undo { run = 2 }, 'RB3104', 'has recorded no change')
+  test.equal(undo { run = 2, step = 'on_fail' }.to, 1)
+  test.equal(undo { run = 2, follows_failure = true }.to, 1)
+  local stopped = with_image 'site/web:1'
+  stopped.spec.replicas = 0
+  cluster.apply { objects = { stopped }, run = 2, step = 'stop' }
+  cluster.patch { object = 'deployment/web', patch = { metadata = { labels = { a = 'b' } } }, run = 2, step = 'label' }
+  test.equal(undo { run = 2, step = 'undo/label' }.fields, nil)
+  test.equal(undo { run = 2, step = 'undo/stop' }.fields, { '/spec/replicas' })
+  test.equal(cluster.get { object = 'deploy/web' }.status.readyReplicas, 2)
+  cluster.apply { objects = { with_image 'site/web:3' }, run = 3 }
+  test.failed(cluster.rollout_status { object = 'deployment/web' }, 'RB3110')
+  cluster.apply { objects = { with_image 'site/web:4' }, run = 4 }
+  test.failed(undo { run = 3 }, 'RB3107', 'has not recorded as its own')
+  test.equal(undo { run = 4 }.to, 1)
+end)
+
+step('a change that would not hold, or would remove more than it names, fails', function()
+  local cluster = cluster_with { kinds = { 'Widget.example.com' } }
+  local held = { apiVersion = 'v1', kind = 'ConfigMap', metadata = { name = 'held', finalizers = { 'a/b' } } }
+  local function delete(version, kind)
+    return cluster.delete { objects = { held, { apiVersion = version, kind = kind, metadata = { name = 'a' } } } }
+  end
+  cluster.apply { objects = { held } }
+  test.failed(delete('example.com/v1', 'Wigdet'), 'RB3112', 'nothing was deleted')
+  test.equal(#delete('removed.example.com/v1', 'Gadget'), 1)
+  test.failed(cluster.apply { objects = { held } }, 'RB3111', 'is being deleted')
+  cluster.create_secret { name = 'db', data = { user = 'a', password = 'b' }, type = 'Opaque' }
+  test.failed(cluster.create_secret { name = 'db', data = { password = 'c' }, type = 'Opaque' }, 'RB3107', ': user.')
+  cluster.create_secret { name = 'db', data = { password = 'c' }, type = 'Opaque', replace = true }
+  test.equal(cluster.state()['web/secret/db'].data, { password = 'Yw==' })
 end)
 
 step('a folder is applied, and what lies deeper only if that is said', function()
