@@ -24,6 +24,7 @@
 #include "engine/base/text/valid_text.h"
 #include "engine/io/process/process_table.h"
 #include "engine/io/process/program.h"
+#include "engine/io/process/pwd_variable.h"
 #include "engine/service/service_files.h"
 
 namespace runbook {
@@ -77,6 +78,7 @@ class Supervisor {
         log_(files_.log, order_.secrets),
         environment_(Environment::inherited()) {
     environment_.unset("RUNBOOK_RUN_ID");
+    environment_.set("PWD", pwd_variable(order_.spec.cwd));
     for (const std::string& name : order_.spec.unset) {
       environment_.unset(name);
     }

@@ -22,6 +22,7 @@
 #include "engine/io/process/launcher.h"
 #include "engine/io/process/process_log.h"
 #include "engine/io/process/program.h"
+#include "engine/io/process/pwd_variable.h"
 #include "modules/process/channel_reply.h"
 
 namespace runbook::command {
@@ -106,6 +107,7 @@ Channel::Channel(Loop& loop, const ProcessSpec& spec, const std::string& server)
     : loop_(loop), deadline_(loop.context()) {
   const std::string& program = spec.argv.front();
   Environment environment = Environment::inherited();
+  environment.set("PWD", pwd_variable(spec.cwd));
   for (const std::string& name : spec.unset) {
     environment.unset(name);
   }

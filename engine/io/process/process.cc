@@ -11,6 +11,7 @@
 #include "engine/base/error.h"
 #include "engine/io/process/child.h"
 #include "engine/io/process/program.h"
+#include "engine/io/process/pwd_variable.h"
 #include "engine/io/process/reaper.h"
 #include "engine/io/process/survivors.h"
 #include "engine/io/process/unstoppable.h"
@@ -94,6 +95,7 @@ struct Processes::Impl {
     const ProcessSpec& spec = child.spec();
     std::string command = WatchedCommand::of(spec).to_text();
     base.set("RUNBOOK_CALL", command);
+    base.set("PWD", pwd_variable(spec.cwd));
     std::optional<Environment> own;
     if (!spec.env.empty() || !spec.unset.empty()) {
       own = base;

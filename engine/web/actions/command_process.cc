@@ -25,6 +25,7 @@
 #include "engine/base/text/shown_text.h"
 #include "engine/io/process/launcher.h"
 #include "engine/io/process/program.h"
+#include "engine/io/process/pwd_variable.h"
 #include "engine/session/answer_obstacles.h"
 
 namespace runbook::web {
@@ -89,6 +90,7 @@ CommandProcess start_command_process(const Site& site, const User& user,
   const FileDescriptor write_end(pipe[1]);
   CommandProcess process{0, FileDescriptor(pipe[0]), memory_file("")};
   Environment environment = Environment::inherited();
+  environment.set("PWD", pwd_variable(site.project.root));
   environment.unset("CREDENTIALS_DIRECTORY");  // systemd keeps the proxy's secret there
   for (const char* name : kStoreVariables) {
     if (const char* value = std::getenv(name)) {
