@@ -3,12 +3,17 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
+#include <bit>
+#include <cstdint>
+#include <utility>
 
 #include "engine/base/error.h"
 #include "engine/base/formats/hcl_text.h"
 #include "engine/base/formats/yaml_writer.h"
 #include "engine/base/json.h"
 #include "engine/base/numbers/hash.h"
+#include "engine/base/secrets/unescaped_text.h"
 #include "engine/base/text/utf8.h"
 
 namespace runbook {
@@ -133,6 +138,98 @@ std::string quoted_for_any_shell(std::string_view value) {
   return text;
 }
 
+/// Returns the letter by which C escapes a control character, or NUL if it has none.
+char control_letter(std::uint32_t character) {
+  constexpr std::string_view kLetters = "abtnvfr";
+  return character >= '\a' && character <= '\r' ? kLetters[character - '\a'] : '\0';
+}
+
+/// The inside of $'…', as Bash prints it. In the C locale, it also escapes all non-ASCII bytes.
+std::string ansi_c_quoted(std::string_view value, bool is_c_locale) {
+  std::string text;
+  for (const char c : value) {
+    const auto byte = static_cast<unsigned char>(c);
+    if (c == '\'' || c == '\\') {
+      text += {'\\', c};
+    } else if (c == '\x1b' || control_letter(byte) != '\0') {
+      text += {'\\', c == '\x1b' ? 'E' : control_letter(byte)};
+    } else if (byte < ' ' || byte == 0x7F || (byte > 0x7F && is_c_locale)) {
+      text += fmt::format("\\{:03o}", byte);
+    } else {
+      text += c;
+    }
+  }
+  return text;
+}
+
+/// Removes the first character from the text, and returns it. REQUIRES: UTF-8, and not empty.
+std::uint32_t take_code_point(std::string_view& text) {
+  const auto lead = static_cast<unsigned char>(text.front());
+  const auto length = static_cast<std::size_t>(std::max(std::countl_one(lead), 1));
+  std::uint32_t character = length == 1 ? lead : lead & (0x7FU >> length);
+  for (const char next : text.substr(1, length - 1)) {
+    character = character << 6U | (static_cast<unsigned char>(next) & 0x3FU);
+  }
+  text.remove_prefix(length);
+  return character;
+}
+
+/// Escapes a character as PyYAML does between double quotes.
+std::string pyyaml_escaped(std::uint32_t character) {
+  constexpr std::array<std::pair<std::uint32_t, char>, 8> kNamed = {{{0, '0'},
+                                                                     {0x1B, 'e'},
+                                                                     {'"', '"'},
+                                                                     {'\\', '\\'},
+                                                                     {0x85, 'N'},
+                                                                     {0xA0, '_'},
+                                                                     {0x2028, 'L'},
+                                                                     {0x2029, 'P'}}};
+  char letter = control_letter(character);
+  for (const auto& [named, name] : kNamed) {
+    letter = named == character ? name : letter;
+  }
+  if (letter != '\0') {
+    return {'\\', letter};
+  }
+  if (character >= ' ' && character < 0x7F) {
+    return {static_cast<char>(character)};
+  }
+  return character <= 0xFF     ? fmt::format("\\x{:02X}", character)
+         : character <= 0xFFFF ? fmt::format("\\u{:04X}", character)
+                               : fmt::format("\\U{:08X}", character);
+}
+
+/// Also adds the form as unescape() reads it, which is not always the value. That matches if a tool
+/// escapes other characters, depending on the locale, or folds the line.
+void add_escaped(std::set<std::string>& forms, const std::string& form) {
+  forms.insert(form);
+  if (std::string read = unescape(form, true).text; read.size() >= kShortestSecret) {
+    forms.insert(std::move(read));
+  }
+}
+
+void add_pyyaml(std::set<std::string>& forms, std::string_view value) {
+  if (!is_utf8(value)) {
+    return;
+  }
+  std::string escaped;
+  while (!value.empty()) {
+    escaped += pyyaml_escaped(take_code_point(value));
+  }
+  if (escaped.find('\\') != kNone) {
+    add_escaped(forms, escaped);
+  }
+}
+
+void add_ansi_c(std::set<std::string>& forms, std::string_view value) {
+  for (const bool is_c_locale : {false, true}) {
+    if (const std::string once = ansi_c_quoted(value, is_c_locale); once != value) {
+      add_escaped(forms, once);
+      add_escaped(forms, replace_each(once, '\'', R"('\'')"));  // set -x of printf %q
+    }
+  }
+}
+
 void add_shell(std::set<std::string>& forms, std::string_view value) {
   // Twice: a quoted command is quoted again for ssh or sudo.
   for (const std::string& once :
@@ -140,11 +237,12 @@ void add_shell(std::set<std::string>& forms, std::string_view value) {
     forms.insert({once, replace_each(once, '\'', R"('\'')"), quoted_for_any_shell(once)});
   }
   forms.insert(replace_each(value, '\'', R"('"'"')"));
-  forms.insert(replace_each(value, '\'', R"(\')"));  // $'…'
-  forms.insert(replace_each(value, '\'', "''"));     // YAML, SQL
-  forms.insert(replace_each(value, '"', "\"\""));    // CSV
+  forms.insert(replace_each(value, '\'', R"(\')"));
+  forms.insert(replace_each(value, '\'', "''"));   // YAML, SQL
+  forms.insert(replace_each(value, '"', "\"\""));  // CSV
   forms.insert(with_backslash_before(value, "\"\\$`"));
-  forms.insert(with_backslash_before(value, " !\"#$&'()*,;<=>?[\\]^`{|}~"));  // printf %q
+  const std::string by_printf = with_backslash_before(value, " !\"#$&'()*,;<=>?[\\]^`{|}~");
+  forms.insert({by_printf, replace_each(by_printf, '\'', R"('\'')")});  // %q, also under set -x
 }
 
 /// The characters of base64 that depend on `value` alone when `before` bytes precede it and unknown
@@ -214,6 +312,8 @@ void add_textual(std::set<std::string>& forms, std::string_view value) {
   add_shell(forms, value);
   add_hcl(forms, value);
   add_yaml(forms, value);
+  add_pyyaml(forms, value);
+  add_ansi_c(forms, value);
   add_unit_file(forms, value);
 }
 

@@ -33,6 +33,10 @@ std::optional<std::uint32_t> number(std::string_view digits, int base) {
              : std::nullopt;
 }
 
+bool is_surrogate(std::uint32_t value) {
+  return value >= 0xD800 && value < 0xE000;
+}
+
 /// `count` hexadecimal digits behind `before` characters, as a byte or a character.
 Escape read_digits(std::string_view text, std::size_t before, std::size_t count) {
   const std::string_view digits = text.substr(before, count);
@@ -40,7 +44,7 @@ Escape read_digits(std::string_view text, std::size_t before, std::size_t count)
   if (digits.size() < count) {
     return {value || digits.empty() ? kCutOff : 0, {}};
   }
-  if (!value) {
+  if (!value || *value > 0x10FFFF || is_surrogate(*value)) {
     return {};
   }
   Escape escape{before + count, {}};
@@ -50,10 +54,6 @@ Escape read_digits(std::string_view text, std::size_t before, std::size_t count)
     append_utf8(escape.meaning, *value);
   }
   return escape;
-}
-
-bool is_surrogate(std::uint32_t value) {
-  return value >= 0xD800 && value < 0xE000;
 }
 
 /// \uD83D\uDE00 is one character. `before`: the backslashes and the u.
@@ -74,6 +74,26 @@ Escape read_unicode(std::string_view text, std::size_t before) {
   return escape;
 }
 
+/// A non-ASCII byte as three octal digits, after `before` backslashes.
+Escape read_octal(std::string_view text, std::size_t before) {
+  const std::string_view digits = text.substr(before, 3);
+  const std::optional<std::uint32_t> value = number(digits, 8);
+  if (!value) {
+    return {before, "\\"};
+  }
+  if (digits.size() < 3) {
+    return {kCutOff, {}};
+  }
+  const std::string backslash = before > 1 && before % 2 == 1 ? "\\" : "";
+  return {before + 3, backslash + static_cast<char>(*value)};
+}
+
+/// YAML folds a quoted string with a backslash, a newline and an indentation.
+Escape read_folded_line(std::string_view text) {
+  const std::size_t end = text.find_first_not_of(' ', 2);
+  return end == 2 ? Escape{2, "\n"} : Escape{end, {}};  // npos is kCutOff
+}
+
 /// However many backslashes: JSON in a string of JSON has them doubled.
 Escape read_backslashes(std::string_view text) {
   const std::size_t count = std::min(text.find_first_not_of('\\'), text.size());
@@ -86,8 +106,14 @@ Escape read_backslashes(std::string_view text) {
   if (what == 'u') {
     return read_unicode(text, count + 1);
   }
-  if (what == 'x') {
-    return read_digits(text, count + 1, 2);
+  if (what == 'x' || (what == 'U' && text.substr(count + 1, 1).find_first_not_of('0') != 0)) {
+    return read_digits(text, count + 1, what == 'x' ? 2 : 8);
+  }
+  if (what == '2' || what == '3') {
+    return read_octal(text, count);
+  }
+  if (what == '\n' && count == 1) {
+    return read_folded_line(text);
   }
   for (const auto& [letter, meaning] : kControls) {
     if (what == letter) {
