@@ -25,7 +25,7 @@ runbook_library(runbook_base HOT
     text/markdown_text.cc
     formats/hcl_text.cc formats/toml.cc formats/yaml_question_marks.cc formats/yaml_quote.cc
     formats/yaml_reader.cc formats/yaml_scalar.cc formats/source_tree.cc formats/text_edit.cc formats/value_path.cc
-    formats/yaml_writer.cc formats/written_values.cc secrets/secret_file.cc
+    formats/yaml_writer.cc formats/written_values.cc secrets/secret_file.cc secrets/url_logins.cc
   LINK dependency_json dependency_fmt
   PRIVATE dependency_boost dependency_openssl dependency_spdlog dependency_utf8proc dependency_yaml dependency_toml)
 set_source_files_properties(numbers/keccak.cc PROPERTIES SKIP_PRECOMPILE_HEADERS ON COMPILE_OPTIONS

@@ -14,6 +14,7 @@
 #include "engine/base/numbers/eip55.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/base/secrets/secret_forms.h"
+#include "engine/base/secrets/url_logins.h"
 #include "engine/base/text/suggestion.h"
 #include "engine/base/text/utf8.h"
 #include "engine/base/url.h"
@@ -363,7 +364,8 @@ std::vector<SecretPart> secret_parts(const Parameter& declared, const Json& valu
 
 bool may_hold_secret(const Parameter& declared, const Json& value) {
   return declared.type == ParameterType::secret || declared.type == ParameterType::json ||
-         declared.of == ParameterType::json || !secret_parts(declared, value).empty();
+         declared.of == ParameterType::json || !secret_parts(declared, value).empty() ||
+         (value != declared.fallback && !url_logins(value).empty());
 }
 
 bool may_hold_secret(const Parameter& declared, const std::string& text,

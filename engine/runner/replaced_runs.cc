@@ -10,6 +10,7 @@
 
 #include "engine/base/error.h"
 #include "engine/base/identity.h"
+#include "engine/base/secrets/url_logins.h"
 #include "engine/base/text/normal_form.h"
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/open_call.h"
@@ -30,9 +31,10 @@ namespace {
 /// Each one costs reading a journal, and a scheduled recipe may have thousands of failed runs.
 constexpr std::size_t kMostExaminedRuns = 20;
 
-/// An address may be spelled in another way.
+/// An address may be spelled in another way, and the password of a URL is stored as a placeholder.
 bool has_same_parameters(const event::RunCreated& other, const Replacement& by) {
-  return shared_spelling(dump_json(other.parameters)) == shared_spelling(dump_json(by.parameters));
+  return shared_spelling(dump_json(mask_url_passwords(other.parameters))) ==
+         shared_spelling(dump_json(mask_url_passwords(by.parameters)));
 }
 
 /// Returns the user and the role of RunRow::started_by. A job acts for its submitter, so

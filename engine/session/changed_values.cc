@@ -10,6 +10,7 @@
 
 #include "engine/base/advice_text.h"
 #include "engine/base/error.h"
+#include "engine/base/secrets/url_logins.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/recipe/parameter_value.h"
 #include "engine/session/context/parameters.h"
@@ -95,7 +96,8 @@ std::string parameter_change_text(const Parameter& parameter, const Json& before
   const std::string& name = parameter.name;
   const std::string& source = string_field(inputs.sources, name.c_str());
   const std::string origin = source.empty() || source == "-p" ? "" : " (" + one_line(source) + ")";
-  if (may_hold_secret(parameter, nullptr)) {  // a URL has placeholders
+  if (may_hold_secret(parameter, nullptr) ||  // a URL has placeholders
+      !url_logins(Json::array({before, inputs.values.value(name, Json())})).empty()) {
     return fmt::format("{} has changed since the run was started{}", name, origin);
   }
   const auto shown = [](const Json& value) { return value.is_null() ? "not set" : value.dump(); };

@@ -11,6 +11,7 @@
 #include "engine/base/fs/local_path.h"
 #include "engine/base/fs/text_file.h"
 #include "engine/base/path.h"
+#include "engine/base/secrets/url_logins.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/base/text/suggestion.h"
 #include "engine/journal/records/kinds.h"
@@ -22,6 +23,7 @@
 #include "engine/session/location/path_items.h"
 #include "engine/session/parameter_sources.h"
 #include "engine/session/renamed_children.h"
+#include "engine/session/url_passwords.h"
 
 namespace runbook {
 namespace {
@@ -316,7 +318,8 @@ class ChildInputs {
       std::string message =
           fmt::format("the parameter {} of {} has changed", name, call_.recipe.path);
       if (!may_hold_secret(parameter, nullptr)) {
-        message += fmt::format(" from {} to {}", recorded_.at(name).dump(), value.dump());
+        message += fmt::format(" from {} to {}", mask_url_passwords(recorded_.at(name)).dump(),
+                               mask_url_passwords(value).dump());
       }
       const std::string& run = parts_.run_id;
       constexpr std::size_t kCommandColumn = 32;
@@ -347,6 +350,7 @@ class ChildInputs {
   }
 
   void record() const {
+    protect_url_logins(parts_.journal, call_.declared, values_);
     std::vector<std::string> passed;
     for (const Parameter& parameter : call_.declared) {
       if (is_passed(parameter)) {

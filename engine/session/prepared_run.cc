@@ -21,6 +21,7 @@
 #include "engine/session/run_services.h"
 #include "engine/session/secret_retention.h"
 #include "engine/session/session_record.h"
+#include "engine/session/url_passwords.h"
 #include "engine/step/rotated_results.h"
 
 namespace runbook {
@@ -207,6 +208,7 @@ bool PreparedRun::allow_corrections(Error& error) {
 }
 
 void PreparedRun::take_inputs(RunReporter& reporter) {
+  mask_url_logins(parts);
   check_limit_unchanged(options_, parts.journal.state());
   if (!opened.file.header) {
     return;
@@ -236,6 +238,7 @@ void PreparedRun::take_inputs(RunReporter& reporter) {
   for (const auto& [name, value] : inputs.url_secrets) {
     parts.adapter.keep_secret(name, value);
   }
+  protect_url_logins(parts.journal, opened.file.header->parameters, inputs.values);
 }
 
 Task<void> PreparedRun::run_epilogue() {

@@ -6,7 +6,9 @@
 #include <set>
 #include <utility>
 
+#include "engine/base/secrets/protected_values.h"
 #include "engine/base/secrets/secret.h"
+#include "engine/base/secrets/url_logins.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/locations/working_directories.h"
 #include "engine/journal/open_call.h"
@@ -226,6 +228,9 @@ void record_services(EngineParts& parts) {
     auto secrets = parts.vault.known();
     for (auto& secret : store_secrets(parts.journal.shared_store())) {
       secrets.push_back(std::move(secret));
+    }
+    for (std::string& login : parts.journal.protected_values()->logins()) {
+      secrets.emplace_back(kUrlLoginName, std::move(login));
     }
     return secrets;
   };

@@ -19,6 +19,7 @@ namespace {
 
 constexpr std::string_view kProtectedTag = " (protected ";
 constexpr std::string_view kPlaceholderStart = "rbsecret-";
+constexpr std::string_view kLoginField = "URL password of ";  // and the user name
 constexpr std::size_t kLongestSearched = 1024;
 
 /// Returns whether the value is unlikely to occur by chance, unlike "postgres" or "8080".
@@ -67,8 +68,17 @@ ProtectedValues::ProtectedValues(SecretVault& vault,
                                  const std::map<std::string, std::string>& stored)
     : vault_(vault) {
   for (const auto& [name, value] : stored) {
-    if (is_protected_name(name)) {
-      add(name.substr(0, name.rfind(kProtectedTag)), value);
+    if (!is_protected_name(name)) {
+      continue;
+    }
+    const std::string field = name.substr(0, name.rfind(kProtectedTag));
+    if (field.starts_with(kLoginField)) {
+      const Login login{{field.substr(kLoginField.size()), value}, vault_.declare(name)};
+      values_[login.placeholder] = value;
+      logins_.emplace(login.parts.text(), login);
+      add("URL", login.parts.text());
+    } else {
+      add(field, value);
       declare(name, value);
     }
   }
@@ -150,7 +160,71 @@ Json ProtectedValues::protect(Json data) {
   }
   walk_scalars(data, [this](const std::string& name, Json& value) {
     if (value.is_string() && name != "$secret" && name != "$bigint" && name != "$blob") {
+      protect_logins_in(value.get_ref<std::string&>());
       value = protect_text(name, value.get_ref<const std::string&>());
+    }
+  });
+  return data;
+}
+
+void ProtectedValues::add_logins(Json input) {
+  for (const UrlLogin& login : url_logins(std::move(input))) {
+    const std::string text = login.text();
+    if (mask_login && is_utf8(text) && !vault_.is_masked_in(login.password) &&
+        logins_.emplace(text, Login{login}).second) {
+      add("URL", text);  // finds its encodings
+      mask_login(text);
+    }
+  }
+}
+
+std::vector<std::string> ProtectedValues::logins() const {
+  std::vector<std::string> texts;
+  for (const auto& entry : logins_) {
+    texts.push_back(entry.first);
+  }
+  return texts;
+}
+
+void ProtectedValues::protect_logins_in(std::string& text) {
+  for (auto& [plain, login] : logins_) {
+    if (text.find(plain) == std::string::npos) {
+      continue;
+    }
+    if (login.placeholder.empty()) {
+      const auto name = store_as(std::string(kLoginField) + login.parts.user, login.parts.password);
+      if (!name) {
+        continue;
+      }
+      login.placeholder = vault_.declare(*name);
+      values_[login.placeholder] = login.parts.password;
+    }
+    replace_url_login(text, plain, login.parts.with_password(login.placeholder));
+  }
+}
+
+Json ProtectedValues::protect_logins(Json data) {
+  if (logins_.empty()) {
+    return data;
+  }
+  walk_scalars(data, [this](const std::string& /*name*/, Json& value) {
+    if (value.is_string()) {
+      protect_logins_in(value.get_ref<std::string&>());
+    }
+  });
+  return data;
+}
+
+Json ProtectedValues::restore_logins(Json data) const {
+  if (logins_.empty()) {
+    return data;
+  }
+  walk_scalars(data, [this](const std::string& /*name*/, Json& value) {
+    for (const auto& [plain, login] : logins_) {
+      if (value.is_string() && !login.placeholder.empty()) {
+        replace_url_login(value.get_ref<std::string&>(),
+                          login.parts.with_password(login.placeholder), plain);
+      }
     }
   });
   return data;
@@ -176,16 +250,22 @@ std::string ProtectedValues::protect_text(const std::string& field, const std::s
 }
 
 // The name is random so that it never gets a second value, even if the secret file is deleted.
+std::optional<std::string> ProtectedValues::store_as(const std::string& field,
+                                                     const std::string& value) {
+  const std::string name = fmt::format("{}{}{:.8})", field, kProtectedTag, new_uuid());
+  if (values_.contains(vault_.placeholder(name))) {
+    return store_as(field, value);
+  }
+  return store && store(name, value) ? std::optional(name) : std::nullopt;
+}
+
 std::string ProtectedValues::placeholder_of(const std::string& field, const std::string& value) {
   if (!placeholders_.contains(value)) {
-    const std::string name = fmt::format("{}{}{:.8})", field, kProtectedTag, new_uuid());
-    if (values_.contains(vault_.placeholder(name))) {
-      return placeholder_of(field, value);
-    }
-    if (!store || !store(name, value)) {
+    const std::optional<std::string> name = store_as(field, value);
+    if (!name) {
       return value;
     }
-    declare(name, value);
+    declare(*name, value);
   }
   return placeholders_.at(value);
 }

@@ -3,16 +3,20 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdint>
 
 #include "engine/base/secrets/form_index.h"
 #include "engine/base/secrets/secret_forms.h"
 #include "engine/base/secrets/unescaped_text.h"
+#include "engine/base/secrets/url_logins.h"
 
 namespace runbook {
 
 /// Finds the secrets of one redactor.
 struct SecretSearch {
-  std::vector<std::string> names;  ///< by id
+  std::vector<std::string> names;               ///< by id
+  std::vector<std::string> masks;               ///< by id
+  FormIndex logins{FormSearch::Blanks::exact};  ///< see kUrlLoginName
   FormIndex exact{FormSearch::Blanks::exact};
   FormIndex loose{FormSearch::Blanks::loose};
 };
@@ -58,21 +62,32 @@ struct Found {
 /// What lies open at the end of `text`; `origin` tells where a place of it is in the whole.
 template <typename Origin>
 void look_at_end(SecretSearch& secrets, std::string_view text, Found& found, Origin origin) {
-  for (FormIndex* search : {&secrets.exact, &secrets.loose}) {
+  for (FormIndex* search : {&secrets.exact, &secrets.loose, &secrets.logins}) {
     const FormSearch::Open open = search->open(text);
     found.safe = std::min<std::size_t>(found.safe, origin(open.held));
     found.kept = std::min<std::size_t>(found.kept, origin(open.begin));
   }
 }
 
+/// Whether a search includes the logins of URLs.
+enum class Logins : std::uint8_t { ignored, included };
+
+void find_forms(SecretSearch& secrets, std::string_view text, Logins logins,
+                std::vector<FormSearch::Match>& matches) {
+  secrets.exact.find(text, matches);
+  secrets.loose.find(text, matches);
+  if (logins == Logins::included) {
+    secrets.logins.find(text, matches);
+  }
+}
+
 /// What is written with escapes, by its place in `text`.
-void find_escaped(SecretSearch& secrets, std::string_view text, bool is_end,
+void find_escaped(SecretSearch& secrets, std::string_view text, bool is_end, Logins logins,
                   std::vector<FormSearch::Match>& matches, Found& found) {
   const UnescapedText plain = unescape(text, is_end);
   const std::size_t known = matches.size();
   if (!plain.replacements.empty()) {
-    secrets.exact.find(plain.text, matches);
-    secrets.loose.find(plain.text, matches);
+    find_forms(secrets, plain.text, logins, matches);
   }
   for (std::size_t i = known; i < matches.size(); ++i) {
     matches[i].end = plain.end_of(matches[i].end);
@@ -86,16 +101,16 @@ void find_escaped(SecretSearch& secrets, std::string_view text, bool is_end,
 
 /// The union of all matches, so that of two secrets that overlap nothing remains. What lies in
 /// `hidden` stands behind a mask that is already written.
-Found find(SecretSearch& secrets, std::string_view text, const Region& hidden, bool is_end) {
+Found find(SecretSearch& secrets, std::string_view text, const Region& hidden, bool is_end,
+           Logins logins) {
   Found found{{}, text.size(), text.size()};
   std::vector<FormSearch::Match> matches;
-  secrets.exact.find(text, matches);
-  secrets.loose.find(text, matches);
+  find_forms(secrets, text, logins, matches);
   if (!is_end) {
     look_at_end(secrets, text, found, [](std::size_t at) { return at; });
   }
   if (may_have_escapes(text)) {
-    find_escaped(secrets, text, is_end, matches, found);
+    find_escaped(secrets, text, is_end, logins, matches, found);
   }
   // Of two equal matches the older secret comes last, and so gives the mask its name.
   std::ranges::sort(matches, [](const FormSearch::Match& a, const FormSearch::Match& b) {
@@ -128,7 +143,7 @@ MaskedText mask(SecretSearch& secrets, Window window, bool is_end) {
   const std::string_view text = window.text;
   std::size_t at = window.written + window.hidden;
   const Region hidden{window.written, at, window.written, 0, 0, true};
-  const Found found = find(secrets, text, hidden, is_end);
+  const Found found = find(secrets, text, hidden, is_end, Logins::included);
   const std::size_t safe = is_end ? text.size() : std::max(found.safe, window.written);
   MaskedText result{{}, std::min(found.kept, safe), 0, 0};
   std::size_t begin = window.written;  // of the last mask
@@ -142,7 +157,7 @@ MaskedText mask(SecretSearch& secrets, Window window, bool is_end) {
     }
     result.out += text.substr(at, std::max(region.begin, at) - at);
     if (!region.written) {
-      result.out += fmt::format("[secret {}]", secrets.names[region.id]);
+      result.out += secrets.masks[region.id];
     }
     begin = region.begin;
     at = region.end;
@@ -172,12 +187,18 @@ void Redactor::add(std::string_view name, std::string_view value) {
     automaton_ = std::make_unique<Automaton>();
   }
   const auto id = static_cast<std::uint32_t>(automaton_->search.names.size());
-  automaton_->search.names.emplace_back(name);
+  SecretSearch& search = automaton_->search;
+  const bool is_login = name == kUrlLoginName;
+  search.names.emplace_back(name);
+  search.masks.push_back(is_login ? mask_url_passwords(Json(value)).get<std::string>()
+                                  : fmt::format("[secret {}]", name));
   for (const std::string& form : secret_forms(value)) {
-    automaton_->search.exact.add(form, id);
+    (is_login ? search.logins : search.exact).add(form, id);
   }
-  for (const std::string& form : loose_secret_forms(value)) {
-    automaton_->search.loose.add(form, id);
+  if (!is_login) {
+    for (const std::string& form : loose_secret_forms(value)) {
+      search.loose.add(form, id);
+    }
   }
 }
 
@@ -195,7 +216,7 @@ std::string Redactor::redact(std::string_view text) const {
 std::vector<Redactor::Place> Redactor::places(std::string_view text) const {
   std::vector<Place> places;
   if (!empty()) {
-    for (const Region& region : find(automaton_->search, text, {}, true).regions) {
+    for (const Region& region : find(automaton_->search, text, {}, true, Logins::ignored).regions) {
       places.push_back({automaton_->search.names[region.id], region.begin, region.end});
     }
   }
@@ -227,7 +248,7 @@ std::size_t Redactor::whole_length(std::string_view beginning) const {
   if (empty()) {
     return beginning.size();
   }
-  const Found found = find(automaton_->search, beginning, {}, false);
+  const Found found = find(automaton_->search, beginning, {}, false, Logins::included);
   std::size_t length = found.safe;
   for (const Region& region : found.regions) {
     if (region.end > length) {

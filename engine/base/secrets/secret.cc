@@ -286,16 +286,13 @@ std::string SecretVault::conceal(std::string_view text) const {
 
 // Other encodings of a value, and parts of one.
 std::string SecretVault::conceal_forms(std::string_view text) const {
-  if (!keep_found) {
-    return redactor_.redact(text);
-  }
   std::string result;
   std::size_t written = 0;
   for (const Redactor::Place& place : redactor_.places(text)) {
     const std::string found(text.substr(place.begin, place.end - place.begin));
     result += text.substr(written, place.begin - written);
-    result += found.size() < kShortestSecret ? fmt::format("[secret {}]", place.name)
-                                             : keep_found(place.name, found);
+    result += !keep_found || found.size() < kShortestSecret ? fmt::format("[secret {}]", place.name)
+                                                            : keep_found(place.name, found);
     written = place.end;
   }
   result += text.substr(written);

@@ -3,10 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 #include <variant>
 
+#include "engine/base/secrets/protected_values.h"
 #include "engine/base/secrets/secret.h"
+#include "engine/base/secrets/url_logins.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/cli/shared/secret_names.h"
 #include "engine/cli/shared/state_folder.h"
@@ -42,12 +45,14 @@ std::string result_events(Store& store, const std::string& run) {
   return outputs + end;
 }
 
-/// The secret parts of URL parameters are kept with the run, and are named "PARAMETER.PART".
+/// The secret parts of URL parameters are kept with the run, and are named "PARAMETER.PART". So are
+/// the passwords of URLs in other parameters.
 bool has_url_secrets(const RunState& state) {
-  return std::ranges::any_of(secret_fingerprints(state), [&state](const auto& secret) {
-    return state.created.secrets.contains(secret.first) &&
-           !state.created.parameters.contains(secret.first);
-  });
+  return !url_logins(Json::array({state.created.parameters, state.session.options})).empty() ||
+         std::ranges::any_of(secret_fingerprints(state), [&state](const auto& secret) {
+           return state.created.secrets.contains(secret.first) &&
+                  !state.created.parameters.contains(secret.first);
+         });
 }
 
 }  // namespace
@@ -68,8 +73,14 @@ std::optional<Error> refusal_of_resume(Context& context, const Project& project,
   Redactor redactor;
   SecretVault vault(resumed.run, redactor);
   add_kept_secrets(vault, run_folder(project, resumed.run));
+  const ProtectedValues values(vault,
+                               read_secret_file(run_folder(project, resumed.run) / "secrets.json"));
+  std::optional<LoadedRun> restored;
+  if (!values.logins().empty()) {
+    restored = load_run(store, resumed.run, false, &values);
+  }
   try {
-    resumed_inputs(header, resumed, state, vault);
+    resumed_inputs(header, resumed, restored ? restored->state : state, vault);
   } catch (Error& error) {
     if (error.code == Code::parameters_changed || error.code == Code::secret_changed) {
       error.message = plain_text(redactor.redact(error.message));

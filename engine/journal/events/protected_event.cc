@@ -9,10 +9,18 @@
 namespace runbook {
 namespace {
 
-/// Outputs and the project state are left alone, because scripts and other runs read them.
+/// The project state is left alone, because other runs read it. In outputs and in the engine's own
+/// records, only the passwords of URLs are changed.
 struct RecipeDataChanger {
   std::function<Json(Json)> change;
+  std::function<Json(Json)> change_logins;
 
+  void operator()(event::RunCreated& run) const { change_record(run.parameters); }
+  void operator()(event::SessionStarted& session) const { change_record(session.options); }
+  void operator()(event::ValueRecorded& record) const { change_record(record.value); }
+  void operator()(event::TargetRecorded& target) const { change_record(target.value); }
+  void operator()(event::ServiceStarted& started) const { change_record(started.service); }
+  void operator()(event::OutputSet& outputs) const { change_record(outputs.values); }
   void operator()(event::StepFinished& step) const { change_end(step.state, step.value); }
   void operator()(event::StepMarked& step) const { change_end(step.state, step.value); }
   void operator()(event::StepSkipped& step) const { change_result(step.value); }
@@ -38,6 +46,7 @@ struct RecipeDataChanger {
   template <typename Other>
   void operator()(Other& /*event*/) const {}
 
+  void change_record(Json& value) const { value = change_logins(std::move(value)); }
   void change_end(State state, RawJson& value) const {
     if (has_result(state)) {
       change_result(value);
@@ -64,13 +73,17 @@ struct RecipeDataChanger {
 }  // namespace
 
 Event protected_event(ProtectedValues& values, Event event) {
-  const RecipeDataChanger changer{[&values](Json data) { return values.protect(std::move(data)); }};
+  const RecipeDataChanger changer{
+      [&values](Json data) { return values.protect(std::move(data)); },
+      [&values](Json data) { return values.protect_logins(std::move(data)); }};
   std::visit(changer, event.payload);
   return event;
 }
 
 Event restored_event(const ProtectedValues& values, Event event) {
-  const RecipeDataChanger changer{[&values](Json data) { return values.restore(std::move(data)); }};
+  const RecipeDataChanger changer{
+      [&values](Json data) { return values.restore(std::move(data)); },
+      [&values](Json data) { return values.restore_logins(std::move(data)); }};
   std::visit(changer, event.payload);
   return event;
 }

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "engine/base/error.h"
+#include "engine/base/secrets/url_logins.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/pending_until.h"
 #include "engine/journal/records/kinds.h"
@@ -79,7 +80,7 @@ void to_json(Json& json, const SessionContext& value) {
 }
 
 std::string parameter_summary(const Json& value) {
-  std::string text = value_text(value);
+  std::string text = value_text(mask_url_passwords(value));
   if (value.is_array() || (value.is_object() && text.starts_with('{'))) {
     return fmt::format("({} {})", value.size(), value.size() == 1 ? "entry" : "entries");
   }

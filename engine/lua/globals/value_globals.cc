@@ -12,6 +12,7 @@
 #include "engine/base/fs/local_path.h"
 #include "engine/base/fs/text_file.h"
 #include "engine/base/id.h"
+#include "engine/base/secrets/protected_values.h"
 #include "engine/base/secrets/secret_forms.h"
 #include "engine/base/secrets/secret_name.h"
 #include "engine/base/text/shown_text.h"
@@ -120,6 +121,11 @@ int global_env(Globals& globals, lua_State* L) {
     return scope.mode != Mode::look &&
            records::kEnvDefault.find(session.state(), scope.path, "=" + *name).value_or(false);
   };
+  ProtectedValues* protected_values = session.journal.protected_values();
+  if (const char* text = std::getenv(name->c_str());
+      text != nullptr && protected_values != nullptr) {
+    protected_values->add_logins(text);
+  }
   Json value = recorded_value(session, scope, "env", *name, [&]() -> Json {
     const char* text = std::getenv(name->c_str());
     refuse_secret_variable(*name, text, globals.hooks.root);

@@ -1,0 +1,79 @@
+// The password of a URL that is no param.url is masked, although it is not a secret.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { Project } from '../../support/project.mjs';
+
+const PASSWORD = 'hunter2hunter2';
+const URL = `postgres://app:${PASSWORD}@db/shop`;
+const PARAMETER = "local url = recipe { params = { url = param.string { env = 'DATABASE_URL' } } }.url";
+
+function projectWith(t, head, env = {}) {
+  const project = new Project(t, env);
+  project.write('r.lua', `${head}
+    local fs, process, service = require 'fs', require 'process', require 'service'
+    local printed = step('query', function()
+      service.start { 'sh', '-c', 'echo "$U"; echo up; exec sleep 60', name = 'app', env = { U = url }, ready = { log = 'up' } }
+      return process.run { 'echo', url }.text
+    end)
+    step('check', function() process.run { 'test', '-e', 'ready', '-a', url, reads = true } end)
+    step('save', function() fs.write('seen', url .. ' ' .. printed) end)
+    output { url = url }`);
+  return project;
+}
+
+for (const [source, head, env, ...args] of [
+  ['the variable of a parameter', PARAMETER, { DATABASE_URL: URL }],
+  ['-p', PARAMETER, {}, '-p', `url=${URL}`],
+  ['a parameter file', PARAMETER, {}, '-P', 'p.env'],
+  ['env()', "local url = env 'DATABASE_URL'", { DATABASE_URL: URL }],
+]) {
+  test(`a password from ${source} is neither stored nor shown, and a resume gets it`, async (t) => {
+    const project = projectWith(t, head, env);
+    project.write('p.env', `url=${URL}\n`);
+    let shown = (await project.runbook('plan', 'r.lua', ...args, '--output', 'json')).output;
+    shown += await project.exits(1, 'run', 'r.lua', ...args);
+    shown += await project.exits(0, 'logs');
+    assert.match(shown, /postgres:\/\/app:\[secret\]@db\/shop/);
+    shown += await project.exits(1, 'run', 'r.lua', '--continue', ...args);
+    if (head === PARAMETER) delete project.env.DATABASE_URL;
+    project.write('ready', '');
+    shown += await project.exits(0, 'resume');
+    assert.equal(project.read('seen'), `${URL} ${URL}`);
+    for (const command of ['status @last', 'status @last --output json', 'report @last --format markdown --file -']) {
+      shown += await project.exits(0, ...command.split(' '));
+    }
+    assert.ok(!shown.includes(PASSWORD), shown);
+    assert.equal(await project.sh(`grep -rl ${PASSWORD} .runbook || :`), '');
+  });
+}
+
+test('a changed password is reported without either value', async (t) => {
+  const project = projectWith(t, PARAMETER, { DATABASE_URL: URL });
+  await project.exits(1, 'run', 'r.lua');
+  project.env.DATABASE_URL = URL.replace('@', '3@');
+  const refusal = await project.exits(12, 'resume');
+  assert.match(refusal, /url has changed/);
+  const accepted = await project.exits(1, 'resume', '--may-change', 'url');
+  assert.doesNotMatch(refusal + accepted, /hunter2/);
+  assert.equal(await project.sh('grep -rl hunter2 .runbook || :'), '');
+});
+
+test('a common word as the password affects no other text', async (t) => {
+  const project = new Project(t, { DATABASE_URL: 'postgres://postgres:postgres@db/postgres' });
+  project.write('r.lua', `${PARAMETER}
+    output(step('query', function()
+      return { user = require('process').run { 'echo', 'postgres', #url, reads = true }.text, url = url }
+    end))`);
+  const output = await project.exits(0, 'run', 'r.lua');
+  assert.match(output, /user: +postgres 40\n/);
+  assert.match(output, /url: +postgres:\/\/postgres:\[secret[^\]]*\]@db\/postgres\n/);
+});
+
+for (const url of ['ssh://git@example.com/a:b@c', 'http://host:8080?mail=a@b', 'http://[::1]:80/@me', 'redis://app:@db']) {
+  test(`${url.replace(/[[\]]/g, '')} has no password`, async (t) => {
+    const project = new Project(t, { DATABASE_URL: url });
+    project.write('r.lua', `${PARAMETER} output { url = url }`);
+    assert.ok((await project.exits(0, 'run', 'r.lua')).includes(`url: ${url}\n`));
+  });
+}
