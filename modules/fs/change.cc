@@ -18,19 +18,18 @@ namespace fs = std::filesystem;
 
 namespace {
 
-constexpr int kNewFile = 0666;
-
 Error invalid(std::string message) {
   return Error(Code::option_invalid, std::move(message)).with_effect(EffectDone::none);
 }
 
-int mode_for(const fs::path& path, const std::string& wanted) {
-  if (!wanted.empty()) {
-    return parse_mode(wanted);
+int mode_for(const fs::path& path, const WriteOptions& options) {
+  if (!options.mode.empty()) {
+    return parse_mode(options.mode);
   }
   struct stat status {};
-  return ::stat(path.c_str(), &status) == 0 ? static_cast<int>(status.st_mode & 07777U)
-                                            : creation_mode(link_target(path), kNewFile);
+  return ::stat(path.c_str(), &status) == 0
+             ? static_cast<int>(status.st_mode & 07777U)
+             : creation_mode(link_target(path), options.new_file_mode());
 }
 
 /// Content and mode of a regular file are these already. False for one that cannot be read.
@@ -49,6 +48,10 @@ bool holds(const fs::path& path, const std::string& content, int mode) {
 }
 
 }  // namespace
+
+fs::path without_trailing_slash(const fs::path& path) {
+  return path.has_filename() ? path : path.parent_path();
+}
 
 int parse_mode(std::string_view text) {
   int mode = -1;
@@ -75,7 +78,7 @@ void refuse_directory_removal(const fs::path& path) {
 }
 
 Json write(const fs::path& path, const std::string& content, const WriteOptions& options) {
-  const int mode = mode_for(path, options.mode);  // a wrong one is refused before anything is made
+  const int mode = mode_for(path, options);  // a wrong one is refused before anything is made
   if (options.parents) {
     make_directory(path.parent_path());
   }
@@ -92,20 +95,22 @@ Json write(const fs::path& path, const std::string& content, const WriteOptions&
 }
 
 bool would_change(const fs::path& path, const std::string& content, const std::string& mode) {
-  return !holds(path, content, mode_for(path, mode));
+  return !holds(path, content, mode_for(path, {.mode = mode}));
 }
 
 bool remove_path(const fs::path& path, bool recursive, const fs::path& root) {
   refuse_project_removal(path, root);
   std::error_code failed;
-  const fs::file_status status = fs::symlink_status(path, failed);
+  const fs::path link = without_trailing_slash(path);
+  const fs::path& entry = fs::is_symlink(link, failed) ? link : path;
+  const fs::file_status status = fs::symlink_status(entry, failed);
   if (status.type() == fs::file_type::not_found) {
     return false;
   }
   if (!failed && status.type() == fs::file_type::directory && !recursive) {
     refuse_directory_removal(path);
   }
-  const std::uintmax_t removed = failed ? 0 : fs::remove_all(path, failed);
+  const std::uintmax_t removed = failed ? 0 : fs::remove_all(entry, failed);
   if (failed) {
     fail(Code::file_unwritable, path, "removing", failed.value());
   }

@@ -9,7 +9,6 @@
 #include <optional>
 
 #include "engine/base/fs/file.h"
-#include "engine/base/numbers/hash.h"
 #include "engine/module/planned_objects.h"
 #include "modules/diff_option.h"
 #include "modules/fs/change.h"
@@ -18,6 +17,7 @@
 #include "modules/fs/description.h"
 #include "modules/fs/look.h"
 #include "modules/fs/overlay.h"
+#include "modules/fs/writing.h"
 
 namespace runbook::files {
 
@@ -76,8 +76,9 @@ class FileEdit {
     if (!options.mode.empty()) {
       file.mode = parse_mode(options.mode);
     } else {
-      file.mode =
-          old.node.type == Node::Type::absent ? creation_mode(old.path, 0666) : old.node.mode;
+      file.mode = old.node.type == Node::Type::absent
+                      ? creation_mode(old.path, options.new_file_mode())
+                      : old.node.mode;
     }
     if (options.parents) {
       make_directories(path.parent_path());
@@ -115,8 +116,11 @@ class FileEdit {
   }
 
   /// Returns whether there is something to remove.
-  bool remove(const fs::path& path, bool recursive) {
+  bool remove(fs::path path, bool recursive) {
     refuse_project_removal(path, root_);
+    if (overlay_.resolve(without_trailing_slash(path), Follow::no).node.type == Node::Type::link) {
+      path = without_trailing_slash(path);
+    }
     const Resolved place = overlay_.resolve(path, Follow::no);
     note_place(place);
     if (place.node.type == Node::Type::absent &&
@@ -351,14 +355,13 @@ Task<Preview> preview_file(Call& call, const Node& file) {
 
 Task<Preview> preview_write(Call& call) {
   const std::string given = call.text("content");
-  const auto content =
-      std::make_shared<const std::string>(call.flag("bytes") ? from_base64(given) : given);
+  const auto content = std::make_shared<const std::string>(content_to_write(call));
   const Node file{
       .type = Node::Type::file,
       .size = content->size(),
       .content = content,
       .is_sensitive = hides_diff(call) || (call.flag("bytes") && call.holds_secret(given))};
-  const WriteOptions options{call.text_or("mode", ""), call.flag("parents"), call.flag("in_place")};
+  const WriteOptions options = write_options(call, *content);
   return simulate(call, [path = call.text("path"), file, options](FileEdit& edit) {
     const bool changed = edit.write(path, file, options);
     return Json{{"path", path}, {"size", file.size}, {"changed", changed}};
