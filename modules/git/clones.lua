@@ -90,6 +90,27 @@ local function fetch_ref(clone, ref)
   return kind
 end
 
+--- Returns the remote's default branch; nil if the remote is empty.
+--- @param clone git.Clone
+--- @return string?
+local function default_branch(clone)
+  local call = { 'ls-remote', '--symref', 'origin', 'HEAD', reads = true, quiet = true }
+  return client.run(clone.options, call, clone.url).stdout:match '^ref: refs/heads/(%S+)\tHEAD\n%x'
+end
+
+--- Returns the command that switches to a branch of the remote, for a hint. It also works in a single-branch clone.
+--- @param clone git.Clone
+--- @param branch string
+--- @param is_new? boolean the clone will not have such a branch
+--- @return string
+local function switch_command(clone, branch, is_new)
+  local command = { 'checkout', branch }
+  if is_new or not resolve(clone, 'refs/heads/' .. branch) and fetch_ref(clone, branch) then
+    command = { 'checkout', '-b', branch, 'origin/' .. branch }
+  end
+  return 'git -C FOLDER ' .. handles.shell_line(command)
+end
+
 --- @param clone git.Clone
 --- @param branch string
 --- @param previous_tip? string of the remote's branch before the fetch
@@ -108,8 +129,9 @@ local function check_out_branch(clone, branch, previous_tip)
     change(clone, 'checkout', '--quiet', branch, '--')
   else
     reject(clone, ('%s has commits on %s that the remote does not have'):format(clone.options.folder, branch),
-      ('push them, or rename the branch: git -C FOLDER branch --move %s; then runbook resume'):format(
-        handles.shell_line { branch, unused_branch(clone, branch .. '-local') }))
+      ('push them, or rename the branch: git -C FOLDER branch --move %s%s; then runbook resume'):format(
+        handles.shell_line { branch, unused_branch(clone, branch .. '-local') },
+        clone.options.ref and '' or ' && ' .. switch_command(clone, branch, true)))
   end
 end
 
@@ -125,23 +147,19 @@ end
 --- @param clone git.Clone
 --- @param ref string neither a branch nor a tag of the remote
 local function check_out_commit(clone, ref)
-  if not resolve(clone, ref .. '^{commit}') then
-    if not ref:find '^%x+$' or #ref < 40 then
+  local refs_hint = "To list the remote's refs, run: git ls-remote " .. client.without_credentials(clone.url)
+  if not ref:find '^%x+$' then
+    reject(clone, 'the remote has no branch or tag ' .. ref, 'correct the ref option. ' .. refs_hint)
+  end
+  local id = resolve(clone, ref .. '^{object}') or '' -- of a local tag, if there is one named like 20240101
+  if id:sub(1, #ref) ~= ref:lower() then
+    if #ref < 40 then
       reject(clone, ('the remote has no branch or tag %s, and the clone has no such commit'):format(ref),
-        ("a shallow clone needs the full commit ID. To list the remote's refs, run: git ls-remote %s"):format(
-          client.without_credentials(clone.url)))
+        'a shallow clone needs the full commit ID. ' .. refs_hint)
     end
     fetch_one(clone, ref, true)
   end
   check_out_detached(clone, ref)
-end
-
---- Returns the remote's default branch; nil if the remote is empty.
---- @param clone git.Clone
---- @return string?
-local function default_branch(clone)
-  local call = { 'ls-remote', '--symref', 'origin', 'HEAD', reads = true, quiet = true }
-  return client.run(clone.options, call, clone.url).stdout:match '^ref: refs/heads/(%S+)\tHEAD\n%x'
 end
 
 --- Returns whether a local branch follows the remote's branch of the same name.
@@ -154,28 +172,44 @@ local function came_from_remote(options, branch)
     and client.head(options) ~= nil
 end
 
---- Checks out `ref`; without one the current branch, or the default branch if the remote has no such branch.
+--- Returns the remote's default branch, and fails if the clone is not on it. A clone without a commit is on no branch.
+--- @param clone git.Clone
+--- @return string? branch the current one if the remote has no default branch
+local function require_default_branch(clone)
+  local branch, current = default_branch(clone), client.branch(clone.options)
+  if branch and branch ~= current and client.head(clone.options) then
+    reject(clone, ("%s is on %s, but the remote's default branch is %s"):format(
+      clone.options.folder, current and 'the branch ' .. current or 'no branch', branch),
+      ('switch to it: %s; then runbook resume\nor select a branch, tag or commit with the ref option')
+        :format(switch_command(clone, branch)))
+  end
+  return branch or current
+end
+
+--- Checks out `ref` as the remote has it; without one, the default branch. If the run itself has switched to another
+--- branch, the clone stays there.
 --- @param clone git.Clone
 --- @param previous_tip? string of the remote's branch before the fetch
 local function check_out(clone, previous_tip)
   local options = clone.options
-  local ref = options.ref or client.branch(options)
+  local current = client.branch(options)
+  local ref = options.ref
+  if not ref and clone.is_ours and not local_changes.has_selected_ref(options) then
+    ref = current
+  elseif not ref then
+    ref = require_default_branch(clone)
+  end
   local kind = ref and fetch_ref(clone, ref)
   if ref and kind == 'branch' then
     check_out_branch(clone, ref, previous_tip)
+  elseif options.ref and kind == 'tag' then
+    check_out_detached(clone, 'refs/tags/' .. ref)
   elseif ref and came_from_remote(options, ref) then
     reject(clone, ('the branch %s no longer exists on the remote'):format(ref),
       ('select another branch with ref = "…". To list the remote\'s refs, run: git ls-remote '
         .. '%s'):format(client.without_credentials(clone.url)))
-  elseif options.ref and kind == 'tag' then
-    check_out_detached(clone, 'refs/tags/' .. ref)
-  elseif options.ref then
+  elseif options.ref and not (clone.is_ours and ref == current) then
     check_out_commit(clone, options.ref)
-  elseif not clone.is_ours then
-    local branch = default_branch(clone)
-    if branch and fetch_ref(clone, branch) then
-      check_out_branch(clone, branch)
-    end
   end
 end
 
@@ -206,8 +240,10 @@ local function reject_local_changes(clone, submodule)
       ('push or stash the changes (to see them, run: git -C %s status); then runbook resume'):format(
         handles.shell_line { folder .. '/' .. submodule }))
   elseif local_changes.has_detached_commits(clone.options) then
+    local branch = not clone.options.ref and default_branch(clone)
     reject(clone, ('%s has commits that are not on any branch'):format(folder),
-      ('keep them on a new branch: git -C FOLDER branch %s; then runbook resume'):format(unused_branch(clone, 'saved')))
+      ('keep them on a new branch: git -C FOLDER branch %s%s; then runbook resume'):format(
+        unused_branch(clone, 'saved'), branch and ' && ' .. switch_command(clone, branch) or ''))
   end
 end
 

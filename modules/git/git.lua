@@ -7,6 +7,7 @@ M.probe = {}
 local fs, process = require 'fs', require 'process'
 local client, clones = require 'runbook.git.client', require 'runbook.git.clones'
 local clone_flags, pushes = require 'runbook.git.clone_flags', require 'runbook.git.pushes'
+local staging = require 'runbook.git.staging'
 local joined = handles.joined
 local git, look = client.run, client.query
 
@@ -35,7 +36,8 @@ end
 --- @field flags? string[] extra arguments for git clone: { '--depth', '1' }
 
 --- Clones a repository atomically, or updates an existing clone. Local changes are never discarded: the call fails
---- if the clone has local commits or modified files from before this run.
+--- if the clone has local commits or modified files from before this run. Without `ref`, it also fails if the clone is
+--- not on the remote's default branch.
 --- Effect: idempotent
 --- Errors: RB0612 · RB0611 · RB0613 · RB0306 · RB0616
 --- @param url url repository URL, user@host:path, or a local directory
@@ -73,17 +75,22 @@ local function marked_commit(options, mark, range)
 end
 
 --- @class git.commit.Options: git.Options
---- @field files? string[] files and directories to stage, in addition to changes already staged; default: all
+--- @field files? string[] files and directories to stage, in addition to changes already staged; default: tracked
+---   files, and new files that the run has written with fs. Any other untracked file is then an error
 
---- Commits the changes in the working tree. If there are none, returns the current commit.
+--- Commits the changes in the working tree. If there are none, returns the current commit. Fails if the commit would
+--- add a secret to a file, unless `files` names that file.
 --- Effect: once
 --- Role: convergent
---- Errors: RB0612 · RB0611 · RB0613 · RB0614
+--- Errors: RB0612 · RB0611 · RB0613 · RB0614 · RB0306 an untracked file or a secret · RB0804
 --- @param message string commit message
 --- @param options? git.commit.Options
 --- @return git.Commit
 function M.commit(message, options)
-  git(options, joined({ 'add', '--all', '--', idempotent = true }, options.files or { '.' }))
+  if handles.holds_secret(message) then
+    refuse('git.commit would publish a secret in its message', 'remove the secret from the message')
+  end
+  staging.stage(options)
   local mark = 'Runbook-Call: ' .. uuid 'git'
   -- In the text that git reads: with `commit --trailer` git commits although we are killed before it has the text.
   local text = git(options, {
@@ -120,16 +127,19 @@ end
 
 --- @class git.push.Options: git.Options
 --- @field [integer] string branches, tags and refspecs ("HEAD:main"); default: the branch that is checked out
---- @field remote? string remote to push to; default: "origin"
+--- @field remote? string remote to push to; default: "origin", but the call fails if git would choose another
 
 --- Pushes branches and tags. An interrupted push that has arrived succeeds, even if others have pushed since.
 --- Effect: idempotent
---- Errors: RB0612 · RB0611 · RB0613
+--- Errors: RB0612 · RB0611 · RB0613 · RB0308 git would not choose origin
 --- @param options? git.push.Options
 --- @return git.Commit
 function M.push(options)
   local remote, refs = options.remote or 'origin', { unpack(options) }
   refs[1] = refs[1] or client.branch(options) or refuse('git.push: no branch is checked out', 'git.push { "main" }')
+  if not options.remote then
+    pushes.require_origin(options, refs)
+  end
   local first = pushes.parse(refs[1])
   pushes.push(options, remote, client.push_url(options, remote), refs)
   return { commit = look(options, 'rev-parse', '--verify', first.source .. '^{commit}') }

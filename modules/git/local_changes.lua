@@ -5,6 +5,8 @@ local client = require 'runbook.git.client'
 
 -- In the clone's configuration: the start time of the last run that created the clone or found it unchanged.
 local CLAIM = 'runbook.run'
+-- Likewise: the ref option of the last git.clone, or an empty string.
+local SELECTED_REF = 'runbook.ref'
 
 --- Returns the start time of this run in milliseconds. git reads it, so that a recipe need not allow another program.
 --- @param options git.Options
@@ -16,9 +18,17 @@ local function run_start(options)
 end
 
 --- Records that the clone has no local changes now, so that all later ones belong to this run.
---- @param options git.Options
+--- @param options git.CloneOptions
 function local_changes.claim(options)
+  client.run(options, { 'config', SELECTED_REF, options.ref or '', idempotent = true })
   client.run(options, { 'config', CLAIM, run_start(options), idempotent = true })
+end
+
+--- Returns whether the last git.clone has selected a ref, so that the clone's branch is no local change.
+--- @param options git.Options
+--- @return boolean
+function local_changes.has_selected_ref(options)
+  return (client.query(options, 'config', '--local', SELECTED_REF) or '') ~= ''
 end
 
 --- Returns whether the local changes belong to this run. Must be called before fetching.

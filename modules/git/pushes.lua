@@ -16,6 +16,41 @@ function pushes.parse(refspec)
   return { source = source or rest, destination = destination, is_forced = plus == '+' }
 end
 
+--- Returns the remote to which `git push` would send a branch, and the setting that selects it; nil if none does.
+--- @param options git.Options
+--- @param branch? string
+--- @return string? remote
+--- @return string? setting
+local function configured_remote(options, branch)
+  local settings = { 'remote.pushDefault' }
+  if branch then
+    settings = { ('branch.%s.pushRemote'):format(branch), settings[1], ('branch.%s.remote'):format(branch) }
+  end
+  for _, setting in ipairs(settings) do
+    local remote = client.query(options, 'config', setting)
+    if remote then
+      return remote, setting
+    end
+  end
+end
+
+--- Fails unless git would push each branch to origin. A tag or commit goes where the current branch does.
+--- @param options git.Options
+--- @param refspecs string[]
+function pushes.require_origin(options, refspecs)
+  for _, refspec in ipairs(refspecs) do
+    local source = pushes.parse(refspec).source:match '^[^~^]*'
+    local name = client.query(options, 'rev-parse', '--verify', '--symbolic-full-name', source) or ''
+    local remote, setting = configured_remote(options, name:match '^refs/heads/(.+)' or client.branch(options))
+    if remote and remote ~= 'origin' then
+      remote = client.without_credentials(remote)
+      handles.refuse('RB0308',
+        ('git.push: the remote option is required, because %s is "%s" and not "origin"'):format(setting, remote),
+        ('set remote = "%s" or remote = "origin"; then runbook resume'):format(remote))
+    end
+  end
+end
+
 --- Returns the full names that the destination of a refspec may have on the remote.
 --- @param options git.Options
 --- @param refspec git.Refspec
@@ -99,18 +134,27 @@ local function states_of(targets, refspec)
   return states
 end
 
---- Returns the refspecs that were already superseded before the step first pushed them. No earlier attempt can have
---- delivered those.
+-- How often each attempt has made a push successfully.
+local completed = {}
+
+--- Returns the refspecs that were already superseded before the step first made this call. No earlier attempt can have
+--- delivered those. An equal push that this attempt has completed is another call.
 --- @param options git.Options
 --- @param remote string
 --- @param url string
 --- @param refspecs string[]
 --- @return table<string, boolean>
+--- @return string[] counters the keys of this push in `completed`
 local function superseded_at_first(options, remote, url, refspecs)
-  local targets, found = targets_of(options, remote, url), {}
+  local targets, found, counters = targets_of(options, remote, url), {}, {}
   for _, refspec in ipairs(refspecs) do
     local commit = client.query(options, 'rev-parse', '--verify', pushes.parse(refspec).source .. '^{}')
     local key = ('git.push %s %s %s'):format(client.without_credentials(url), refspec, commit or '')
+    local counter = handles.session().attempt .. ' ' .. key
+    counters[#counters + 1] = counter
+    if completed[counter] then
+      key = ('%s %d'):format(key, completed[counter])
+    end
     if not handles.step_flag(key) then
       -- The push reports an unreadable repository, unless it creates it.
       local is_known, states = pcall(states_of, targets, refspec)
@@ -118,7 +162,7 @@ local function superseded_at_first(options, remote, url, refspecs)
       handles.step_flag(key, not found[refspec])
     end
   end
-  return found
+  return found, counters
 end
 
 --- Sorts the refspecs of a failed push by their worst state.
@@ -190,13 +234,12 @@ local function fail_superseded(failure, remote, refspec)
     ('to overwrite it, push "+%s"; to keep it, update the local ref'):format(refspec), failure.detail)
 end
 
---- Pushes the refspecs. Raises an error unless every push URL has received all of them.
 --- @param options git.Options
 --- @param remote string
 --- @param url string
 --- @param refspecs string[]
-function pushes.push(options, remote, url, refspecs)
-  local was_superseded = superseded_at_first(options, remote, url, refspecs)
+--- @param was_superseded table<string, boolean>
+local function deliver(options, remote, url, refspecs, was_superseded)
   --- @type boolean, any
   local is_pushed, failure = pcall(send, options, remote, url, refspecs)
   if is_pushed then
@@ -216,7 +259,20 @@ function pushes.push(options, remote, url, refspecs)
     end
   end
   if refs.missing[1] then -- a superseded ref makes an atomic push fail
-    pushes.push(options, remote, url, refs.missing)
+    deliver(options, remote, url, refs.missing, was_superseded)
+  end
+end
+
+--- Pushes the refspecs. Raises an error unless every push URL has received all of them.
+--- @param options git.Options
+--- @param remote string
+--- @param url string
+--- @param refspecs string[]
+function pushes.push(options, remote, url, refspecs)
+  local was_superseded, counters = superseded_at_first(options, remote, url, refspecs)
+  deliver(options, remote, url, refspecs, was_superseded)
+  for _, counter in ipairs(counters) do
+    completed[counter] = (completed[counter] or 0) + 1
   end
 end
 

@@ -313,8 +313,9 @@ return function(declared, in_lua, module_name)
     return host.run_purpose()
   end
 
-  --- Returns a random ID of this session, and whether a later session may continue the run.
-  --- @return { id: string, may_resume: boolean }
+  --- Returns a random ID of this session, whether a later session may continue the run, and an ID of the step's
+  --- attempt.
+  --- @return { id: string, may_resume: boolean, attempt: string }
   function M.session()
     return host.session()
   end
@@ -334,6 +335,20 @@ return function(declared, in_lua, module_name)
   --- @return boolean?
   function M.step_flag(key, value)
     return (host.step_flag(key, value))
+  end
+
+  --- Returns whether fs.write or fs.copy has written a file in this run.
+  --- @param path string
+  --- @return boolean
+  function M.was_written(path)
+    return host.was_written(path)
+  end
+
+  --- Returns whether a text contains a secret, in any form that is masked.
+  --- @param text? string nil: whether the run has a secret at all
+  --- @return boolean
+  function M.holds_secret(text)
+    return host.holds_secret(text)
   end
 
   --- Reports that a target has its recorded settings, but holds another state. Stops the session or warns.

@@ -151,7 +151,7 @@ return M`;
 test('the clean index of a fresh clone does not prove that git.commit is done', async (t) => {
   const project = new Checkouts(t, `local git = require 'git'\n${step('', `git.commit 'release'`)}`);
   project.write('.gitconfig', '[user]\nname = Ada\nemail = ada@example.org\n');
-  await project.sh(`cd a; rm -r .git; git init -q; git add .; git commit -qm first; git clone -q . ../b
+  await project.sh(`cd a; rm -r .git; git init -q; echo old > file; git add .; git commit -qm first; git clone -q . ../b
     echo new > file; ln -s ../../../bin/effect .git/hooks/pre-commit`);
   await project.interrupt();
   await project.sh('rm -rf a');

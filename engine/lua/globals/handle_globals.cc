@@ -1,8 +1,11 @@
 #include "engine/lua/globals/handle_globals.h"
 
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <chrono>
+#include <cstddef>
+#include <cstdint>
 #include <filesystem>
 #include <string>
 #include <string_view>
@@ -14,6 +17,7 @@
 #include "engine/base/fs/local_path.h"
 #include "engine/base/id.h"
 #include "engine/base/numbers/hash.h"
+#include "engine/base/secrets/secret.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/records/replay_warning.h"
@@ -21,6 +25,7 @@
 #include "engine/lua/globals/targets.h"
 #include "engine/lua/values.h"
 #include "engine/module/command_options.h"
+#include "engine/module/written_files.h"
 #include "engine/step/fingerprint.h"
 
 namespace runbook::lua {
@@ -125,14 +130,18 @@ int host_command_options(Globals& globals, lua_State* L) {
   });
 }
 
-// session(): { id, may_resume }
+// session(): { id, may_resume, attempt }
 int host_session(Globals& globals, lua_State* L) {
   return globals.scheduler.at_once(L, [&globals](lua_State* state) {
     const RunState& run = globals.session.state();
     static const std::string process = new_uuid();
     const bool has_ended = run.phase == RunPhase::ok || run.phase == RunPhase::cancelled ||
                            run.phase == RunPhase::undone;
+    const Scope& scope = globals.scheduler.scope();
+    const std::string attempt =
+        scope.in_step() ? scope.attempt->path + "/" + std::to_string(scope.attempt->number) : "";
     push(state, Json{{"id", process + "/" + std::to_string(run.sessions)},
+                     {"attempt", attempt},
                      {"may_resume", globals.session.dry_run == nullptr && !has_ended}});
     return 1;
   });
@@ -179,6 +188,45 @@ int host_step_flag(Globals& globals, lua_State* L) {
   });
 }
 
+// was_written(path): whether fs.write or fs.copy has written the file in this run.
+int host_was_written(Globals& globals, lua_State* L) {
+  const std::filesystem::path file =
+      unchecked_local_path(luaL_checkstring(L, 1), globals.hooks.root).lexically_normal();
+  return globals.scheduler.at_once(L, [&](lua_State* state) {
+    const auto written_since = [&globals](const std::filesystem::path& path) {
+      const Json key = written_file_key(path, globals.hooks.root);
+      return records::kRunMemory.find(globals.session.state(),
+                                      fingerprint(recordable(globals.session.vault, key)));
+    };
+    struct stat status {};
+    const std::int64_t modified =
+        ::lstat(file.c_str(), &status) == 0
+            ? status.st_mtim.tv_sec * 1000 + status.st_mtim.tv_nsec / 1'000'000
+            : 0;
+    bool is_written = written_since(file) != nullptr;
+    // A directory that was copied to may also contain older files.
+    for (auto above = file; !is_written && above.has_relative_path();) {
+      above = above.parent_path();
+      const Json* since = written_since(above);
+      is_written = since != nullptr && modified >= since->get<std::int64_t>();
+    }
+    lua_pushboolean(state, static_cast<int>(is_written));
+    return 1;
+  });
+}
+
+// holds_secret(text?): whether the text contains a secret; without a text, whether the run has one.
+int host_holds_secret(Globals& globals, lua_State* L) {
+  std::size_t size = 0;
+  const char* text = luaL_optlstring(L, 1, nullptr, &size);
+  return globals.scheduler.at_once(L, [&](lua_State* state) {
+    const SecretVault& vault = globals.session.vault;
+    const bool holds = text == nullptr ? !vault.empty() : vault.is_masked_in({text, size});
+    lua_pushboolean(state, static_cast<int>(holds));
+    return 1;
+  });
+}
+
 // pause(milliseconds)
 int host_pause(Globals& globals, lua_State* L) {
   const std::chrono::milliseconds duration(luaL_checkinteger(L, 1));
@@ -201,6 +249,8 @@ std::vector<HostFunction> handle_functions() {
           {"session", host_session},
           {"command_options", host_command_options},
           {"step_flag", host_step_flag},
+          {"was_written", host_was_written},
+          {"holds_secret", host_holds_secret},
           {"report_other_state", host_report_other_state}};
 }
 

@@ -95,7 +95,7 @@ test('git.commit: the hint removes the stale lock of HEAD or of the branch', asy
   const project = await clonedProject(t);
   project.write('r.lua', `step('commit', function() require('git').commit('Change', { folder = "my app's" }) end)`);
   for (const ref of ['HEAD', 'refs/heads/main']) {
-    await project.sh(`echo ${ref} >"my app's/file" && touch "my app's/.git/${ref}.lock"`);
+    await project.sh(`echo ${ref} >"my app's/file" && ${IN_CLONE} add file && touch "my app's/.git/${ref}.lock"`);
     await followGitHint(project);
     assert.equal(await project.sh(`${IN_CLONE} show HEAD:file`), ref);
   }

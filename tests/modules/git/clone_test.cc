@@ -63,7 +63,7 @@ TEST_CASE("git.clone rejects local work from before the run, and its hint resolv
   };
   all.git({"clone", "--quiet", "file://" + (all.folder.path() / "remote.git").string(), "copy"});
   in_copy(work);
-  const Ran rejected = all.run(step_of(clone_call(all)));
+  const Ran rejected = all.run(step_of(clone_call(all, "ref = 'main'")));
   CHECK(rejected.exit == 1);
   CHECK_THAT(rejected.err, ContainsSubstring(message) && ContainsSubstring("copy " + remedy));
   CHECK(run_runbook({"resume"}, all.project.path(), all.environment).exit == 1);
@@ -131,7 +131,7 @@ TEST_CASE("git.clone follows a tag that has moved", "[git]") {
   all.git({"push", "--quiet", "--force", "origin", "v1.4"});
   check_clone(all, "ref = 'v1.4'", "main");
   publish(all, "newer");
-  check_clone(all, "", "main");
+  check_clone(all, "ref = 'main'", "main");
 }
 
 TEST_CASE("A shallow clone can go to any branch, tag or commit", "[git]") {
@@ -150,7 +150,7 @@ TEST_CASE("A shallow clone can go to any branch, tag or commit", "[git]") {
   }
   CHECK(all.git({"-C", "copy", "rev-list", "--count", "HEAD"}) == "1\n");
   publish(all, "next again");
-  check_clone(all, "", "next");
+  check_clone(all, "ref = 'next'", "next");
   CHECK_THAT(all.run(step_of(clone_call(all, "ref = 'v9'"))).err,
              ContainsSubstring("the remote has no branch or tag v9"));
 }

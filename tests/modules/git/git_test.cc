@@ -194,7 +194,7 @@ TEST_CASE("A lock that a git has left is named where it lies, also in a worktree
       all.git({"-C", folder, "rev-parse", "--path-format=absolute", "--git-path", "index.lock"});
   lock.pop_back();  // its line end
   write_new_file(lock, "");
-  all.project.write(folder + "/new", "");
+  all.project.write(folder + "/.gitignore", all.project.read(".gitignore") + "beside\n");
   const Ran ran = all.run(step_of("git.commit('x', { folder = '" + folder + "' })"));
   CHECK(ran.exit == 1);
   CHECK_THAT(ran.err, ContainsSubstring("another git process is running") &&
@@ -230,7 +230,7 @@ TEST_CASE("What keeps git from its work here is said, with what ends it", "[git]
   } else {
     all.environment["GIT_CONFIG_GLOBAL"] = all.folder.write("nobody", wrong).string();
   }
-  all.project.write("page", "new");
+  all.project.write(".gitignore", all.project.read(".gitignore") + "new\n");
   const Ran ran = all.run(step_of("git.commit 'Second'"));
   INFO(ran.err);
   CHECK(ran.exit == 1);
@@ -265,6 +265,7 @@ TEST_CASE("A call is settled by the module that made it, not by a library of its
                     "local M = { probe = {}, commit = require('runbook.git').commit }\n"
                     "function M.probe.commit() return outcome.cannot_tell 'another module' end\n"
                     "return M\n");
+  all.git({"add", "lib"});
   const KillingTool tool(find_program("git", all.environment.at("PATH")).value(), CutAt::after,
                          " commit ", all.environment);
   CHECK(all.run(step_of("git.commit 'Second'"), tool.environment()).exit == 128 + SIGKILL);

@@ -77,6 +77,39 @@ test('a push of an earlier attempt stays done after others have pushed', async (
   assert.doesNotMatch(await project.exits(0, 'resume'), /warning/);
 });
 
+test('the same push is rejected the second time, also after a resume', async (t) => {
+  const project = await withStep(t, `git.push { 'HEAD~:main' } git.push { 'main' } git.push { 'HEAD~:main' }`);
+  assert.match(await project.exits(1, 'run', 'r.lua'), /was rejected/);
+  assert.match(await project.exits(1, 'resume', '--repeat', 'push'), /was rejected/);
+});
+
+test('the same push succeeds twice while the remote is unchanged', async (t) => {
+  await (await withStep(t, 'git.push {} git.push {}')).exits(0, 'run', 'r.lua');
+});
+
+for (const [setting, refs] of [
+  ['branch.release.remote', ''], ['branch.release.pushRemote', "'HEAD:new'"], ['remote.pushDefault', "'main'"],
+  ['branch.release.remote', "'v1'"], ['branch.main.remote', "'main'"],
+]) {
+  test(`git.push { ${refs} } needs a remote if ${setting} selects another`, async (t) => {
+    const { code, tags, output } = await push(t, refs, `git config ${setting} private`);
+    assert.deepEqual([code, tags], [1, ''], output);
+    assert.match(output.replace(/\s+/g, ' '), new RegExp(`${setting} is "private".*remote = "private"`));
+  });
+}
+
+for (const [name, refs, preparation] of [
+  ['a branch without an upstream', '', ':'],
+  ['an explicit origin', "remote = 'origin'", 'git config branch.release.remote private'],
+  ['a fork', '', 'git config branch.release.remote upstream; git config remote.pushDefault origin'],
+  ['another branch than the private one', "'main'", 'git config branch.release.remote private'],
+]) {
+  test(`${name} is pushed to origin`, async (t) => {
+    const { code, output } = await push(t, refs, preparation);
+    assert.equal(code, 0, output);
+  });
+}
+
 test('a commit without changes is not reported as interrupted', async (t) => {
   const project = new Project(t);
   project.write('r.lua', "step('commit', function() require('git').commit 'release' end)");
