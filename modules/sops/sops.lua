@@ -6,6 +6,7 @@ M.preview = {}
 local crypto, fs, process = require 'crypto', require 'fs', require 'process'
 local json, yaml = require 'json', require 'yaml'
 local metadata, scalars = require 'runbook.sops.metadata', require 'runbook.sops.scalars'
+local plaintext = require 'runbook.sops.plaintext'
 local joined = handles.joined
 
 -- As handles.explained takes them.
@@ -268,7 +269,8 @@ local function report_new_strings(file, format, before, after)
   end
 end
 
---- Returns the ciphertext that replaces a file with the metadata `old`.
+--- Returns the ciphertext that replaces a file with the metadata `old`. If the rule in .sops.yaml selects other values
+--- than the file does, it also returns the ciphertext of that rule.
 local function encrypt_existing(file, data, options, old)
   if type(data) ~= 'string' then
     old.settings.encrypted_comment_regex = nil -- a table has no comments, so nothing would be encrypted
@@ -284,20 +286,49 @@ local function encrypt_existing(file, data, options, old)
         file, old.recipients, new.recipients),
       'set recipients = "file" to keep the keys, or recipients = "rule" to replace them')
   end
-  local before, after = json.encode(old.settings), json.encode(new.settings)
-  if before == after then
+  if json.encode(old.settings) == json.encode(new.settings) then
     return encrypted
   end
-  if next(old.settings) and next(new.settings) then -- the rule may cover a new secret, and the file's settings not
-    handles.warn('sops settings', ('sops.encrypt keeps the settings %s of %s, but .sops.yaml has %s, so values may '
-      .. 'stay unencrypted; choose with recipients = "file" or "rule"'):format(before, file, after))
-  end
-  return encrypt_configured(file, data, options, metadata.configuration(new, old.settings))
+  return encrypt_configured(file, data, options, metadata.configuration(new, old.settings)),
+    next(new.settings) and encrypted
 end
 
---- Writes an encrypted file atomically. The plaintext is never written to disk.
+--- Fails if the new text of a file would expose a value.
+--- @param file string
+--- @param format string
+--- @param data any
+--- @param texts { old: string, new: string, by_rule: string? }
+local function reject_plaintext(file, format, data, texts)
+  local versions = { given = data }
+  for name, text in pairs(texts) do
+    versions[name] = stored_values(text, format)
+  end
+  for name in pairs(versions.new) do
+    if name == 'sops' or format == 'dotenv' and name:find '^sops_' then
+      versions.new[name] = nil
+    end
+  end
+  local fields = plaintext.exposed_fields(versions)
+  if not fields[1] and type(data) == 'string' and plaintext.exposes_secret(data, texts.old, texts.new) then
+    fields[1] = 'a secret'
+  end
+  if not fields[1] then
+    return
+  end
+  local hint = 'extend a setting such as encrypted_regex in .sops.yaml, and apply it to an existing file with '
+    .. 'recipients = "rule". If a field is not secret, list it in the plain option of the call that reads it'
+  if texts.by_rule then
+    hint = 'the file and .sops.yaml select different values for encryption. Choose with recipients = "rule" or '
+      .. 'recipients = "file"; then runbook resume'
+  end
+  handles.refuse('RB0306', ('sops.encrypt would store %s in plain text in %s'):format(table.concat(fields, ', '), file),
+    hint)
+end
+
+--- Writes an encrypted file atomically. The plaintext is never written to disk. Fails if a setting such as
+--- encrypted_regex would leave a new secret unencrypted.
 --- Effect: idempotent
---- Errors: RB0612 · RB0611 · RB0613 · RB0804 more than 64 MiB · RB0306 the recipients would change
+--- Errors: RB0612 · RB0611 · RB0613 · RB0804 more than 64 MiB · RB0306 other recipients, or a plain secret
 --- @param file path file to write
 --- @param data any a table, or the file's contents as a string; may contain secrets
 --- @param options? sops.encrypt.Options
@@ -309,7 +340,15 @@ function M.encrypt(file, data, options)
   end
   local format, before = type_of(file, options), existing_text(file, options)
   local old = options.recipients ~= 'rule' and metadata.read(before, format)
-  local after = old and encrypt_existing(file, data, options, old) or encrypt_new(file, data, options)
+  local after, by_rule
+  if old then
+    after, by_rule = encrypt_existing(file, data, options, old)
+  else
+    after = encrypt_new(file, data, options)
+  end
+  -- A file that is not encrypted yet does not show which of its values may stay readable.
+  local stored = metadata.read(before, format) and before or ''
+  reject_plaintext(file, format, data, { old = stored, new = after, by_rule = by_rule })
   if type(data) ~= 'string' then
     report_new_strings(file, format, before, after)
   end

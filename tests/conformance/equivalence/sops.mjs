@@ -71,7 +71,7 @@ export const sops = {
     edit({ rule: TWO_KEYS, type: 'json', text: '{"id": 1234567890123456789, "note": "a \\"b\\"\\n", "password": "old-password"}' }),
   'sops: a string replaces a timestamp': edit({ rule: TWO_KEYS, text: 'password: 2020-01-02', tolerates: /as strings: password/ }),
   'sops: the rule encrypts more than the file':
-    edit({ ...PARTIAL, rule: `${TWO_KEYS}, encrypted_regex: ^p`, tolerates: /may stay unencrypted/ }),
+    edit({ ...PARTIAL, rule: `${TWO_KEYS}, encrypted_regex: ^p` }),
   'sops: an edit keeps integers and strings': edit({ rule: TWO_KEYS }),
   'sops: an integer in a new dotenv file': create({}),
   'sops: a binary file is overwritten': create({ before: String.raw`printf '\377\376\375' >app.env` }),
