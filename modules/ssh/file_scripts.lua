@@ -1,6 +1,19 @@
 -- The sh scripts that write and copy files. They run on the host or on this machine, with GNU tools or busybox.
 local files, handles = ...
 
+--- Returns the match of a pattern in the last lines of a failed script; nil if there is none.
+--- @param problem any
+--- @param pattern string
+--- @return string?
+function files.failure_line(problem, pattern)
+  local detail = type(problem) == 'table' and problem.detail or {}
+  for _, line in ipairs(detail.lines or {}) do
+    if line:find(pattern) then
+      return line:match(pattern)
+    end
+  end
+end
+
 --- Raises the error for a copy from a symbolic link to another. The destination may be a copy of the source link
 --- itself, and following it would then overwrite the source's current or previous target.
 --- @param from string
@@ -13,6 +26,16 @@ function files.reject_two_links(from, link, host)
       :format(from, link, place),
     ('if an earlier copy left that link, remove it%s: %s; then runbook resume. To overwrite its target, pass the '
       .. "target's path as the destination"):format(place, handles.shell_line { 'rm', link }))
+end
+
+--- Raises the error for a new file with a secret that root would own.
+--- @param path string
+--- @param host string
+function files.require_mode(path, host)
+  handles.refuse('RB0308',
+    ('ssh.write needs the mode option, because it would create %s on %s as root, with a secret'):format(path, host),
+    "set mode = '0600' if only root reads the file, as for a systemd EnvironmentFile. Otherwise also run chown, or "
+      .. "set mode = '0644' to let every user read it; then runbook resume")
 end
 
 -- Defines `replace_file PATH MODE OWNER rename|in_place`, which every remote writer uses. PATH contains a slash, and
@@ -32,7 +55,7 @@ set_attributes() {
 }
 is_mounted() { grep -qsF " $(readlink -f "$1") " /proc/mounts; }
 replace_file() (
-  file=${1%/} mode=$2 owner=$3
+  file=$1 mode=$2 owner=$3
   [ ! -d "$1" ] || { echo "${file#./} is a folder" >&2; exit 1; }
   if [ -e "$file" ] && [ ! -L "$file" ]; then
     [ -f "$file" ] || exec cat >"$file"
@@ -57,16 +80,20 @@ replace_file() (
 )
 ]]
 
--- write PATH MODE METHOD: replaces the file; for a symbolic link, its target.
+-- write PATH MODE METHOD NEW_MODE: replaces the file; for a symbolic link, its target. Without MODE, a new file gets
+-- NEW_MODE. If that is "required", the script fails with a line that ssh.lua recognizes.
 files.WRITE = files.REPLACE .. [[set -eu
-file=$1
+file=$1 mode=$2
 case $file in /*) ;; *) file=./$file ;; esac
+case $file in */ | */.) echo "${1%/} is a folder" >&2; exit 1 ;; esac
 if [ -L "$file" ]; then
   file=$(readlink -f "$file") || { echo "$1 is a broken link" >&2; exit 1; }
 fi
+[ -e "$file" ] || mode=${mode:-$4}
+[ "$mode" != required ] || { echo 'a new file needs a mode' >&2; exit 1; }
 umask 022
 [ -d "${file%/*}/" ] || mkdir -p "${file%/*}"
-replace_file "$file" "$2" "" "$3"]]
+replace_file "$file" "$mode" "" "$3"]]
 
 -- pack PATH: prints a line that tells whether PATH is a symbolic link, then an archive with one top-level entry.
 -- "site/." needs its real name for that.
@@ -166,7 +193,7 @@ tar -C "$new/archive" -xzf -
 umask 022
 name=$(ls -A "$new/archive")
 staged=$new/archive/$name
-is_directory "$staged" || [ ! -d "$to" ] || to=$to/$name
+is_directory "$staged" || case $to in */ | */.) to=${to%/}/$name ;; *) [ ! -d "$to" ] || to=$to/$name ;; esac
 if [ "$source_type" = link ] && [ -L "$to" ]; then
   printf '%s is a link, and so is the source\n' "$to" >&2
   exit 1
@@ -209,11 +236,12 @@ state=different
 stat -L -c "$state %a %s" "$file"]]
 
 -- describe ROOT NAME: prints the user id, the umask and the root, then the attributes, checksums and link targets of
--- the paths in its input ("." and "./a/b") that exist. If NAME is given and ROOT is a directory, the root is ROOT/NAME.
+-- the paths in its input ("." and "./a/b") that exist. If NAME is given and ROOT is a directory or ends in a slash,
+-- the root is ROOT/NAME.
 files.DESCRIBE = [[set -eu
 root=$1 names=$(cat)
 case $root in /*) ;; *) root=./$root ;; esac
-[ -z "$2" ] || [ ! -d "$root" ] || root=$root/$2
+[ -z "$2" ] || case $root in */ | */.) root=${root%/}/$2 ;; *) [ ! -d "$root" ] || root=$root/$2 ;; esac
 printf '%s %s %s\n' "$(id -u)" "$(umask)" "$root"
 matching() {
   printf '%s\n' "$names" | while IFS= read -r name; do

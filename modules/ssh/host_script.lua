@@ -1,14 +1,14 @@
 -- The script that runs every command on a host. Each session installs it in a private directory of its own, next to
 -- `boot` (the host's boot id) and the records of its commands. A record is a path prefix, "SESSION/3.", for:
 --   process   pid, start time and boot id of the process that runs the command; "void" if it must never start
---   out, err  the output of a once command
+--   out, err  its output, if run_recorded has started it
 --   exit      its exit status, once it has ended
 -- SESSION/STEP.step names the latest record of a step. Runs of earlier versions have the prefix "STEP/".
 -- A successful command must cost few processes, so that path uses shell built-ins wherever it can.
 return [==[
 # Installed by runbook, which removes it when its session ends.
 #   call hello REUSED
-#   call run EFFECT text|piped|streamed|internal RECORD STEP SETTLED SUDO LIMIT any|STATUSES no|yes|pipe|LINES
+#   call run EFFECT text|kept|streamed|internal RECORD STEP SETTLED SUDO LIMIT any|STATUSES no|yes|pipe|LINES
 #     CWD COMMAND...
 #   call ask RECORD [streamed]
 #   call fetch RECORD
@@ -128,34 +128,28 @@ execute() {
   esac
 }
 
-# Sets status, and fails if the output is incomplete. Data goes through a pipe, as with plain ssh: a program may seek in
-# a file, or open it again. Other output goes straight to the file, so that the call does not wait for a daemon.
-record_output() {
-  if [ "$kind" = streamed ]; then
-    status=$({ {
-      execute "$@" 3>&-
-      echo $? >&3
-    } | cat >>"${record}out"; } 3>&1) && [ -n "$status" ]
-  else
-    execute "$@" >>"${record}out"
-    status=$?
-  fi
-}
-
 # await_reader PID: once the command has ended, a reader sleeps only if a daemon keeps its empty pipe open.
 await_reader() {
-  idle=0
+  idle=0 pause=0.005
   while inspect "$1"; do
     [ "$activity" != S ] || idle=$((idle + 1))
     [ "$idle" -lt 10 ] || return 0
-    sleep 0.05
+    sleep "$pause"
+    pause=0.05
   done
   wait "$1"
 }
 
-# As record_output, but a command that opens /dev/stdout or /dev/stderr cannot truncate the files.
-record_piped_output() {
-  mkfifo "${record}out.pipe" "${record}err.pipe" 2>/dev/null || { record_output "$@"; return; }
+# Sets status, and fails if the output is incomplete. The command gets pipes, as with plain ssh: it would truncate a
+# file by opening /dev/stdout or /dev/stderr. Only streamed data is worth waiting for a background process.
+record_output() {
+  if ! mkfifo "${record}out.pipe" "${record}err.pipe" 2>/dev/null; then # not on every file system
+    status=$({ {
+      execute "$@" 3>&-
+      echo $? >&3
+    } | cat >>"${record}out"; } 3>&1) && [ -n "$status" ]
+    return
+  fi
   cat <"${record}out.pipe" >>"${record}out" &
   out_reader=$!
   cat <"${record}err.pipe" >>"${record}err" &
@@ -163,14 +157,13 @@ record_piped_output() {
   execute "$@" >"${record}out.pipe" 2>"${record}err.pipe"
   status=$?
   rm -f "${record}out.pipe" "${record}err.pipe"
-  await_reader "$out_reader" && await_reader "$err_reader"
+  if [ "$kind" = streamed ]; then wait "$out_reader"; else await_reader "$out_reader"; fi && await_reader "$err_reader"
 }
 
 # Runs in the background, detached from the connection.
 supervise() {
   register || exit 3
-  case $kind in piped) recorder=record_piped_output ;; *) recorder=record_output ;; esac
-  if "$recorder" "$@" 2>>"${record}err"; then
+  if record_output "$@" 2>>"${record}err"; then
     echo "$status" >"${record}exit"
   else
     mv "${record}out" "${record}incomplete" && true >"${record}incomplete" # frees a full disk
@@ -190,8 +183,8 @@ forward_output() {
   [ ! -s "${record}err" ] || cat <&6 >&2 || exit 255
 }
 
-# Sets status. Exit status 255 looks like a lost connection, so the client asks for the record.
-run_once() {
+# Exit status 255 looks like a lost connection, so the client asks for the record.
+claim_once() {
   if { read -r status <"${record}exit"; } 2>/dev/null && ! is_accepted "$status"; then
     rm -f "${record}exit" "${record}process" # an idempotent step retries the call that failed
   fi
@@ -199,6 +192,10 @@ run_once() {
     [ -e "${record}process" ] || reject 1 "cannot write to $session"
     exit 255
   fi
+}
+
+# Sets status. The output goes through files, so that a daemon does not keep the connection busy.
+run_recorded() {
   { true >"${record}out" && true >"${record}err"; } || reject 1 "cannot write to $session"
   trap : USR1 # ends the wait for sleep
   exec 5<"${record}out" 6<"${record}err"
@@ -214,7 +211,11 @@ run_once() {
   [ "$status" != 3 ] || reject 1 "cannot write to $session"
   [ "$status" -le 128 ] || wait "$supervisor" # the signal interrupted the first wait
   forward_output
-  { read -r status <"${record}exit"; } 2>/dev/null || exit 255
+  if ! { read -r status <"${record}exit"; } 2>/dev/null; then
+    [ "$effect" != once ] || exit 255
+    say "the command was killed, or the host could not store its output in $state"
+    exit 1
+  fi
 }
 
 run() {
@@ -250,7 +251,11 @@ run() {
   [ "$limit" = - ] || set -- timeout -k 10 "$limit" "$@"
   begin_output
   if [ "$effect" = once ]; then
-    run_once "$@"
+    claim_once
+    run_recorded "$@"
+  elif [ "$effect $kind" = 'idempotent text' ]; then
+    run_recorded "$@"
+    discard_output "$record"
   else
     [ "$effect" = read ] || register || reject 1 "cannot write to $session"
     execute "$@" <&4 4<&-
@@ -352,8 +357,8 @@ serve() {
         (eval "$request") <&4 4<&-
         status=$?
         ;;
-      'run read '* | 'run idempotent '*) relay_request ;;
-      *) # a once command writes to files
+      'run read '* | 'run idempotent kept '* | 'run idempotent streamed '*) relay_request ;;
+      *) # run_recorded has its own pipes
         (start_request)
         status=$?
         ;;

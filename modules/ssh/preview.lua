@@ -94,7 +94,9 @@ function preview.write(name, path, content, options)
     return { unknown = ('the content is the same, but the mode %s cannot be compared'):format(options.mode) }
   end
   local notes, diff = {}, nil
-  if state == 'missing' then
+  if state == 'missing' and options.sudo and not options.mode and content:find 'rbsecret%-%x' then
+    files.require_mode(name, options.host)
+  elseif state == 'missing' then
     notes[1], old_mode = 'creates the file', new_mode or DEFAULT_MODE
   elseif state == 'different' then
     notes[1] = 'replaces the content'

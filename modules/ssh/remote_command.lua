@@ -108,30 +108,16 @@ local function kind_of_input(options)
   return tostring(select(2, text:gsub('\n', '')))
 end
 
---- Returns whether a command or its input names a standard stream. Only then is it worth two more processes on the host
---- to give it pipes.
---- @param options ssh.CommandOptions
---- @param words ssh.Argument[]
---- @return boolean
-local function names_stream(options, words)
-  for _, word in ipairs(handles.joined({ options.stdin }, words)) do
-    if type(word) == 'string' and (word:find '/dev/std[oe]' or word:find '/fd/[12]%f[%D]') then
-      return true
-    end
-  end
-  return false
-end
-
+--- The host collects the output of a "text" command in files, unless it only reads. It must not store a kept secret.
 --- @param options ssh.CommandOptions|{ is_internal: boolean? } internal: a file operation of this module
---- @param words ssh.Argument[]
---- @return 'streamed'|'internal'|'piped'|'text'
-local function kind_of_command(options, words)
+--- @return 'streamed'|'internal'|'kept'|'text'
+local function kind_of_command(options)
   if options.stdout_file then
     return 'streamed'
   elseif options.is_internal then
     return 'internal'
   end
-  return names_stream(options, words) and 'piped' or 'text'
+  return options.keep and 'kept' or 'text'
 end
 
 --- Returns the statuses after which ssh exits with 0. Only then is stdout_file written.
@@ -178,7 +164,7 @@ local function new_request(link, options, words, input_kind)
   end
   local limit = options.timeout and tostring(math.ceil(time.duration(options.timeout))) or '-'
   request.words = pool.script_words(link, handles.shell_line {
-    'run', effect, kind_of_command(options, words), request.record or '-', request.step or '-',
+    'run', effect, kind_of_command(options), request.record or '-', request.step or '-',
     table.concat(request.discarded, ' '), sudo, limit, accepted_statuses(options), input_kind,
   } .. ' ' .. quoted(words))
   return request
@@ -369,7 +355,7 @@ end
 --- @param here { source?: string, sink?: string } the local shell command that writes its input, or reads its output
 --- @return table result of the pipeline
 function command.pipe(options, words, shown, here)
-  return exchange(options, words, shown, 'yes', function(request)
+  return exchange(handles.over(options, { is_internal = true }), words, shown, 'yes', function(request)
     local call = { stdin = request.password, idempotent = true, env = QUIET, start_marker = MARKER }
     local ssh = handles.shell_line(request.words)
     if here.source then

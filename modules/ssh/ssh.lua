@@ -198,7 +198,8 @@ function M.read(path, options)
 end
 
 --- @class ssh.write.Options: ssh.HostOptions
---- @field mode? string such as "0600"; default: the mode of the existing file, or 0644
+--- @field mode? string such as "0600"; default: the mode of the existing file, or 0644. A new file with a secret
+---   gets 0600, and requires this option with sudo
 --- @field in_place? boolean true: overwrite the file, so that a container that mounts it sees the change; not atomic
 --- @field details? boolean true: write only if the content or mode differs, and return { path, size, changed }
 --- @field diff? boolean false: a plan does not show the content
@@ -208,13 +209,24 @@ end
 --- @param options ssh.write.Options
 local function write_file(path, content, options)
   local method = options.in_place and 'in_place' or 'rename'
-  command.run(handles.over(options, { idempotent = true, is_internal = true, stdin = content }),
-    { 'sh', '-c', files.WRITE, 'write', remote_path(path), options.mode or '', method }, 'write ' .. path)
+  local new_mode = ''
+  if content:find 'rbsecret%-%x' then
+    new_mode = options.sudo and 'required' or '0600'
+  end
+  local is_done, problem = pcall(command.run,
+    handles.over(options, { idempotent = true, is_internal = true, stdin = content }),
+    { 'sh', '-c', files.WRITE, 'write', remote_path(path), options.mode or '', method, new_mode }, 'write ' .. path)
+  if is_done then
+    return
+  elseif files.failure_line(problem, '^a new file needs a mode$') then
+    files.require_mode(path, options.host)
+  end
+  error(problem, 0)
 end
 
 --- Writes a file on a host atomically: readers see either the old or the new content.
 --- Effect: idempotent
---- Errors: RB0612 the write failed · RB1404 the host cannot be reached
+--- Errors: RB0612 the write failed · RB0308 mode is required · RB1404 the host cannot be reached
 --- @param path string relative to the home directory
 --- @param content string may contain secrets
 --- @param options? ssh.write.Options
@@ -273,12 +285,9 @@ end
 --- @param from string
 --- @param host? string where the destination is; nil for this machine
 local function fail_copy(problem, from, host)
-  local detail = type(problem) == 'table' and problem.detail or {}
-  for _, line in ipairs(detail.lines or {}) do
-    local link = line:match '^(.+) is a link, and so is the source$'
-    if link then
-      files.reject_two_links(from, link, host)
-    end
+  local link = files.failure_line(problem, '^(.+) is a link, and so is the source$')
+  if link then
+    files.reject_two_links(from, link, host)
   end
   error(problem, 0)
 end
@@ -288,7 +297,7 @@ end
 --- Errors: RB0612 the copy failed · RB0801 · RB0803 both paths are links · RB1404 the host cannot be reached
 --- Input: from
 --- @param from path the local path, relative to the project root
---- @param to string the remote path, relative to the home directory
+--- @param to string the remote path, relative to the home directory; with a trailing slash, always a directory
 --- @param options? ssh.copy_to.Options
 --- @return string to
 function M.copy_to(from, to, options)
@@ -317,7 +326,7 @@ end
 --- Effect: idempotent
 --- Errors: RB0612 the copy failed · RB0803 both paths are links · RB1404 the host cannot be reached
 --- @param from string the remote path, relative to the home directory
---- @param to path the local path, relative to the project root
+--- @param to path the local path, relative to the project root; with a trailing slash, always a directory
 --- @param options? ssh.HostOptions
 --- @return string to
 function M.copy_from(from, to, options)

@@ -80,11 +80,12 @@ function public.up(host, p, people, known)
   step('start the web application and the faucet', { timeout = '1h' }, function()
     local realm = fs.read(p.coophive .. '/realm.json'):gsub(KNOWN_TOKEN:gsub('%-', '%%-'), made.token)
     host:run { 'chmod', '700', folder, idempotent = true }
-    host:write { folder .. '/realm.json', realm }
+    host:write { folder .. '/realm.json', realm, mode = '0644' } -- for Keycloak's user in its container
     host:write { folder .. '/.env', settings, mode = '0600' }
     host:write {
       folder .. '/' .. COMPOSE_FILE,
       COMPOSE:format(p.ws_url, p.chain_id, p.faucet_ether, p.rpc_url, known.contracts.CoopHiveToken),
+      mode = '0600', -- the URLs may contain an API key
     }
     host:run {
       'docker', 'compose', '--project-name', 'coopsaas', '--project-directory', folder, '--file',

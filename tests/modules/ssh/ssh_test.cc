@@ -84,7 +84,7 @@ local root = ssh.host { 'web1', sudo = p.password }
 output(step('as root', function()
   local seen = root:run { 'sh', '-c', 'echo $AS_ROOT; cat', stdin = 'given' }
   root:sh('test "$AS_ROOT" = yes; echo ' .. p.token .. ' >token')
-  root:write('conf', 'token = ' .. p.token)
+  root:write('conf', 'token = ' .. p.token, { mode = '0600' })
   root:copy_to('r.lua', 'copied')
   root:copy_from('copied', 'back')
   return { seen = seen.text, token = root:read { 'token', keep = 'read' } == p.token .. '\n' }
