@@ -1,6 +1,6 @@
 #pragma once
 // The run's memory of the paths that fs.write and fs.copy have written. The value of an entry is
-// the time of the first such call in milliseconds, by the clock that stamps files.
+// a Timestamp from just before the first such call.
 
 #include <filesystem>
 #include <string>

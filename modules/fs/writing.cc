@@ -1,10 +1,8 @@
 #include "modules/fs/writing.h"
 
-#include <time.h>
-
-#include <cstdint>
 #include <utility>
 
+#include "engine/base/clock.h"
 #include "engine/base/numbers/hash.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/module/written_files.h"
@@ -30,9 +28,8 @@ WriteOptions write_options(Call& call, const std::string& content) {
 Task<void> remember_written(Call& call, const char* target) {
   std::string key = written_file_key(call.text(target), call.host().root);
   if (call.recall(Memory::run, key).is_null()) {
-    timespec now{};
-    clock_gettime(CLOCK_REALTIME_COARSE, &now);
-    Json since = std::int64_t{now.tv_sec} * 1000 + now.tv_nsec / 1'000'000;
+    constexpr Timestamp kKernelTick = 10;  // a file's time can lag behind the clock by this much
+    Json since = SystemClock().now() - kKernelTick;  // the clock of a test skips waits
     co_await call.remember(Memory::run, std::move(key), std::move(since));
   }
 }

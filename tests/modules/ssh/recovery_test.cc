@@ -147,7 +147,6 @@ step('migrate', function()
 end)
 )lua");
   kill_when_begun(project);
-  CHECK_FALSE(host_records_contain(hosts, "^printed"));
   const int resumed =
       start_runbook({"resume", "@last"}, project.folder.path(), hosts.environment());
   CHECK(eventually([&] {
@@ -158,6 +157,7 @@ end)
   write_file_atomically(hosts.home() / "go", "");
   CHECK(wait_for(resumed) == 0);
   CHECK(read_file(hosts.home() / "ledger") == "in\nout\nin\nout\n");
+  CHECK_FALSE(host_records_contain(hosts, "^printed"));
 }
 
 TEST_CASE("A command's output is logged while it runs, and its daemon does not hold the call",
