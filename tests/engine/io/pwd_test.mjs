@@ -14,6 +14,7 @@ test('commands and services get the PWD of their directory', async (t) => {
     end
     output(step('it', function()
       service.start { '${process.execPath}', 'print.mjs', name = 'printer', cwd = 'app', ready = { log = '${project.path('app')}' } }
+      service.stop 'printer'
       return { root = pwd {}, app = pwd { cwd = 'app/' }, own = pwd { env = { PWD = '/chosen' } } }
     end))`);
   const output = await project.sh(`mkdir -p .runbook sub; cd sub; '${runbook}' run ../r.lua`);

@@ -17,7 +17,7 @@ function projectWith(t, head, env = {}) {
       return process.run { 'echo', url }.text
     end)
     step('check', function() process.run { 'test', '-e', 'ready', '-a', url, reads = true } end)
-    step('save', function() fs.write('seen', url .. ' ' .. printed) end)
+    step('save', function() fs.write('seen', url .. ' ' .. printed) service.stop 'app' end)
     output { url = url }`);
   return project;
 }
