@@ -57,6 +57,7 @@ test('a changed password is reported without either value', async (t) => {
   const accepted = await project.exits(1, 'resume', '--may-change', 'url');
   assert.doesNotMatch(refusal + accepted, /hunter2/);
   assert.equal(await project.sh('grep -rl hunter2 .runbook || :'), '');
+  await project.exits(0, 'cancel', '@last', '--force');
 });
 
 test('a common word as the password affects no other text', async (t) => {
