@@ -17,6 +17,7 @@
 #include "modules/fs/look.h"
 #include "modules/fs/overlay.h"
 #include "modules/fs/preview.h"
+#include "modules/fs/writing.h"
 
 namespace runbook::fs_calls {
 namespace {
@@ -154,19 +155,17 @@ Task<Json> file_sha256(Call& call) {
 }
 
 Task<Json> write(Call& call) {
-  const std::string content = call.text("content");
-  return change_path(
-      call, "path",
-      [path = call.text("path"), bytes = call.flag("bytes") ? from_base64(content) : content,
-       options = files::WriteOptions{call.text_or("mode", ""), call.flag("parents"),
-                                     call.flag("in_place")}] {
-        return files::write(path, bytes, options);
-      });
+  const std::string content = files::content_to_write(call);
+  std::function<Json()> work = [&content, path = call.text("path"),
+                                options = files::write_options(call, content)] {
+    return files::write(path, content, options);
+  };
+  co_await files::remember_written(call, "path");
+  co_return co_await change_path(call, "path", std::move(work));
 }
 
 bool write_will_change(Call& call) {
-  const std::string content = call.text("content");
-  return files::would_change(call.text("path"), call.flag("bytes") ? from_base64(content) : content,
+  return files::would_change(call.text("path"), files::content_to_write(call),
                              call.text_or("mode", ""));
 }
 
@@ -176,11 +175,13 @@ bool remove_will_change(Call& call) {
 }
 
 Task<Json> copy(Call& call) {
-  return change_path(
-      call, "to", [from = call.text("from"), to = call.text("to"), parents = call.flag("parents")] {
-        files::copy_path(from, to, parents);
-        return Json{{"path", to}};
-      });
+  std::function<Json()> work = [from = call.text("from"), to = call.text("to"),
+                                parents = call.flag("parents")] {
+    files::copy_path(from, to, parents);
+    return Json{{"path", to}};
+  };
+  co_await files::remember_written(call, "to");
+  co_return co_await change_path(call, "to", std::move(work));
 }
 
 Task<Json> remove(Call& call) {

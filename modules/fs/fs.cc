@@ -173,7 +173,9 @@ Function write_function() {
           "mode of an existing file.",
       .options = {path_option("path", "the file"),
                   positional({"content", Type::bytes, Required::yes, "the content to write"}),
-                  {"mode", Type::string, Required::no, "octal, such as \"0600\""},
+                  {"mode", Type::string, Required::no,
+                   "octal, such as \"0644\"; default for a new file: \"0600\" if the content has a "
+                   "secret"},
                   {"bytes", Type::boolean, Required::no,
                    "true: treat `content` as base64 and write the decoded bytes"},
                   {"in_place", Type::boolean, Required::no,
