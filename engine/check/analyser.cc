@@ -195,6 +195,8 @@ void push_analysis(lua_State* L, const ProgramText& program, std::string_view wa
   lua_setfield(L, -2, "member_habit");
   lua_pushboolean(L, program.is_limited ? 1 : 0);
   lua_setfield(L, -2, "is_limited");
+  lua_pushboolean(L, program.shows_null ? 1 : 0);
+  lua_setfield(L, -2, "shows_null");
   set_text(L, "recipe", program.recipe);
   set_text(L, "parameters", program.parameters);
   lua_pushcfunction(L, lua_prose);

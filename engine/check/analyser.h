@@ -28,6 +28,7 @@ struct ProgramText {
   std::map<std::string, std::string> absent;  ///< lua::absent_globals()
   DeclaredEffects effects;
   bool is_limited = false;  ///< the analysis fails at a limit of CPU time and memory
+  bool shows_null = false;  ///< null fields read as data.null
   /// Comments of libraries that declare what cannot be. For the caller: analyse() ignores them.
   std::vector<Mistake> undeclared;
   /// For find_step(): the path of each called recipe, by "FILE:NAME" of the call.

@@ -318,8 +318,10 @@ bool Checker::has_used_other_files() const {
   return impl_->analyser.has_used_other_files();
 }
 
-std::vector<Mistake> Checker::check_before_run(const std::filesystem::path& recipe) {
+std::vector<Mistake> Checker::check_before_run(const std::filesystem::path& recipe,
+                                               bool shows_null) {
   ProgramText program = impl_->program_of(recipe);
+  program.shows_null = shows_null;
   program.is_limited = true;
   std::map<std::string, std::string> loaded;
   const std::optional<Error> unreadable = impl_->read_header(program, recipe, loaded);

@@ -67,8 +67,8 @@ class Checker {
   /// Error(file_not_found | file_unreadable | file_too_large). REQUIRES: `file` is absolute.
   std::vector<Mistake> check(const std::filesystem::path& file);
   /// Returns the mistakes that reject a run. Executes no library that the header does not need.
-  /// Throws likewise.
-  std::vector<Mistake> check_before_run(const std::filesystem::path& recipe);
+  /// With `shows_null`, the run's null fields read as data.null. Throws likewise.
+  std::vector<Mistake> check_before_run(const std::filesystem::path& recipe, bool shows_null);
   /// Returns whether the results so far depend on more than Lua files, such as a sourced script.
   bool has_used_other_files() const;
   /// Returns the side effects of the recipe's steps, without its handlers. Throws likewise, and

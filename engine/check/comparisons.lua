@@ -54,7 +54,9 @@ return {
   --- @param program Program
   check = function(program)
     check_codes(program)
-    check_nulls(program)
+    if not program.host.shows_null then
+      check_nulls(program)
+    end
     for _, comparison in ipairs(program.comparisons) do
       local shape, word = shapes.root(comparison.shape), comparison.tree[1]
       local is_known = shape.words and not (shape.loose or shape.unknown or shape.caught or shape.keyed)

@@ -202,12 +202,6 @@ class FileSelection {
   std::pair<std::uintmax_t, std::string> largest_;
 };
 
-bool requires_terraform(const fs::path& root, const std::string& source) {
-  return std::ranges::any_of(
-      lua::find_required(read_file(root / find_named_file(root, source))),
-      [](const lua::RequiredModule& module) { return module.name == "terraform"; });
-}
-
 }  // namespace
 
 FileArchive select_files(const ClusterContext& context, const ClusterSettings& cluster,
@@ -215,11 +209,15 @@ FileArchive select_files(const ClusterContext& context, const ClusterSettings& c
   require_state_key(context.store.shared(), "the archive of the project's files");
   FileSelection selection(context, cluster);
   selection.add_source(kConfigurationFile);
-  bool loads_terraform = false;
+  std::set<std::string> modules;
   for (const auto& source : reachable_sources(options, context.modules)) {
     selection.add_source(source.first);
     selection.add_titles(source.first);
-    loads_terraform = loads_terraform || requires_terraform(context.project.root, source.first);
+    const fs::path& root = context.project.root;
+    const std::string text = read_file(root / find_named_file(root, source.first));
+    for (const lua::RequiredModule& module : lua::find_required(text)) {
+      modules.insert(module.name);
+    }
   }
   selection.add_tracked();
   for (const std::string& pattern : cluster.include) {
@@ -229,7 +227,7 @@ FileArchive select_files(const ClusterContext& context, const ClusterSettings& c
   selection.note_untracked(files);
   const bool is_update =
       !options.run.empty() && runs_on_cluster(read_run_state(context.store, options.run));
-  check_missing_inputs(context, cluster, {files, paths, loads_terraform, is_update});
+  check_missing_inputs(context, cluster, {files, paths, std::move(modules), is_update});
   return files;
 }
 

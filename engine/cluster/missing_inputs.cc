@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cstring>
 #include <optional>
+#include <set>
 #include <string>
 #include <system_error>
 #include <utility>
@@ -76,26 +77,36 @@ void warn_of_dangling_links(const ClusterContext& context, const FileArchive& fi
   }
 }
 
-void warn_of_terraform_variables(const ClusterContext& context, const ClusterSettings& cluster) {
+void check_terraform_variables(const ClusterContext& context, const ClusterSettings& cluster,
+                               bool is_update) {
+  std::vector<std::string> names;
   for (char** entry = environ; *entry != nullptr; ++entry) {
     const std::string name(*entry, std::strcspn(*entry, "="));
     if ((name.starts_with("TF_VAR_") || name.starts_with("TF_CLI_ARGS")) &&
         !cluster.env.contains(name) && !cluster.secrets.contains(name)) {
-      context.warn(
-          "missing_job_input",
-          fmt::format("the job does not get the environment variable {}; set it under env: or "
-                      "secrets: in clusters.{}",
-                      one_line(name), cluster.name));
+      names.push_back(one_line(name));
     }
   }
+  if (names.empty()) {
+    return;
+  }
+  const std::string problem =
+      fmt::format("the job does not get {} from your environment", fmt::join(names, ", "));
+  const std::string remedy =
+      fmt::format("set each variable under env: or secrets: in clusters.{}", cluster.name);
+  if (!is_update) {
+    refuse(Code::cluster_files, problem,
+           fmt::format("{}\nto run without them: unset {}", remedy, fmt::join(names, " ")));
+  }
+  context.warn("missing_job_input", fmt::format("{}; {}", problem, remedy));
 }
 
 bool is_required_by_job(const SubmittedInputs& inputs, const fs::path& path,
                         const ImplicitFile& file) {
-  if (file.tool != "terraform" || path.is_absolute()) {  // the job may mount an absolute path
+  if (path.is_absolute()) {  // the job may mount an absolute path
     return false;
   }
-  if (inputs.loads_terraform && !inputs.is_update) {
+  if (inputs.modules.contains(file.tool) && !inputs.is_update) {
     return true;
   }
   // The default state is required of every recipe, which may also run terraform as a command.
@@ -110,12 +121,14 @@ void check_implicit_files(const ClusterContext& context, const ClusterSettings& 
                           const SubmittedInputs& inputs) {
   std::vector<std::string> states;
   std::vector<std::string> others;
+  std::set<std::string> tools;
   for (const auto& [name, file] : find_implicit_files(context.project.root, inputs.files)) {
     if (has_path(inputs.files, name) || is_excluded(cluster, name)) {
       continue;
     }
     if (is_required_by_job(inputs, name, file)) {
       (file.is_state ? states : others).push_back(one_line(name));
+      tools.insert(file.tool);
     } else {
       context.warn(
           "missing_job_input",
@@ -136,8 +149,8 @@ void check_implicit_files(const ClusterContext& context, const ClusterSettings& 
   }
   if (!others.empty()) {
     refuse(Code::cluster_files,
-           fmt::format("the job would not have {}, which terraform loads automatically",
-                       fmt::join(others, ", ")),
+           fmt::format("the job would not have {}, which {} loads automatically",
+                       fmt::join(others, ", "), fmt::join(tools, " or ")),
            fmt::format("to send a file, encrypted, list it under clusters.{0}.include in "
                        "runbook.yaml; everyone who submits then needs it\n"
                        "to run without it, list it under clusters.{0}.exclude",
@@ -167,8 +180,8 @@ void check_missing_inputs(const ClusterContext& context, const ClusterSettings& 
                        cluster.name));
   }
   warn_of_dangling_links(context, inputs.files);
-  if (inputs.loads_terraform) {
-    warn_of_terraform_variables(context, cluster);
+  if (inputs.modules.contains("terraform")) {
+    check_terraform_variables(context, cluster, inputs.is_update);
   }
   check_implicit_files(context, cluster, inputs);
 }

@@ -2,6 +2,8 @@
 // Reports the files and variables that a local run would use, and that a job would not have.
 
 #include <filesystem>
+#include <set>
+#include <string>
 
 #include "engine/base/json.h"
 #include "engine/cluster/cluster_context.h"
@@ -15,13 +17,13 @@ bool is_excluded(const ClusterSettings& cluster, const std::filesystem::path& na
 
 struct SubmittedInputs {
   const FileArchive& files;
-  const Json& paths;  ///< Inputs::paths
-  bool loads_terraform = false;
-  bool is_update = false;  ///< the run is already on a cluster
+  const Json& paths;                ///< Inputs::paths
+  std::set<std::string> modules{};  ///< those that the recipe requires
+  bool is_update = false;           ///< the run is already on a cluster
 };
 
 /// Prints warnings. Throws Error(cluster_files) if the job would lack the file of a parameter, or
-/// Terraform its variables, configuration or state.
+/// an input that the tool of one of the modules loads automatically.
 void check_missing_inputs(const ClusterContext& context, const ClusterSettings& cluster,
                           const SubmittedInputs& inputs);
 

@@ -111,7 +111,8 @@ void check_finally_replay(const PreparedRun& run, const RunOptions& options,
   const bool fails_outside_steps = failure && failure->path.empty();
   // After a rewind, the remaining results need not fit together, and no edit would help.
   const bool was_rewound = std::ranges::count(state.steps, State::pending, &StepState::state) > 0;
-  const bool is_known = failure && last_error && failure->message == last_error->message;
+  const bool is_known = failure && last_error && failure->message == last_error->message &&
+                        has_replayed_last_step(session);
   const bool lacks_steps = options.accept_changes && !has_replayed_last_step(session);
   if (!was_rewound && (lacks_steps || (fails_outside_steps && !is_known))) {
     Error error(Code::finally_missing,

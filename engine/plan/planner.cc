@@ -133,6 +133,7 @@ void run_recipe_as_plan(const RunContext& context, PlanRequest& request, Plan& p
   PreparedRun run(context, options, std::move(opened));
   run.take_inputs(context.reporter);
   if (options.purpose == Purpose::run && !options.run.empty()) {
+    options.shows_null = run.parts.journal.state().old_rules.shows_mentioned_null;
     options.check_recipe(options);
   }
   plan.parameters = recordable(run.parts.vault, run.inputs.values);

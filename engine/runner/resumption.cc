@@ -15,6 +15,7 @@
 #include "engine/journal/open_call.h"
 #include "engine/lua/globals/targets.h"
 #include "engine/runner/reverted_deployments.h"
+#include "engine/session/rerun_outputs.h"
 #include "engine/session/run_search.h"
 #include "engine/session/run_services.h"
 #include "engine/step/replay/changed_inputs.h"
@@ -196,6 +197,9 @@ Task<void> look_before_acting(PreparedRun& run, RunReporter& reporter) {
 // of the recipe.
 Task<void> look_before_done(PreparedRun& run) {
   run.edits.check_new_results({});
+  if (!has_begun_finally(run.parts.journal.state())) {
+    check_last_rerun_outputs(run.parts.session);
+  }
   if (!run.opened.resumed || !run.parts.session.is_replaying() ||
       has_begun_finally(run.parts.journal.state())) {
     co_return;
@@ -223,7 +227,11 @@ Task<void> find_corrections_after_failure(PreparedRun& run, const RunReport& rep
       !has_begun_finally(session.state())) {
     std::vector<OutdatedWork> findings;  // the report reads them from the journal
     co_await run.edits.compare();
-    find_changed_inputs(session, findings);
+    try {
+      find_changed_inputs(session, findings);
+    } catch (const SessionStop& stop) {  // it must not hide the failure, and stops the next resume
+      session.notice(stop.error.message);
+    }
   }
 }
 

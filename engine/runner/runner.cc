@@ -161,6 +161,7 @@ SessionResult drive_opened(const RunContext& context, RunOptions& options, Opene
   change.check_sources();  // first: another version may declare other parameters
   run->take_inputs(context.reporter);
   if (options.purpose == Purpose::run && !options.run.empty()) {
+    options.shows_null = state.old_rules.shows_mentioned_null;
     options.check_recipe(options);
   }
   change.check_files();
@@ -245,9 +246,11 @@ SessionResult run_session(const RunContext& context, RunOptions options, Previou
       context.reporter.report(Notice::warning("unfetched_files", warning));
     }
     if (!options.from.empty()) {
+      const RunState state = read_run_state(context.store, run);
       if (is_first) {
-        reject_self_approval_flags(read_run_state(context.store, run), options);
+        reject_self_approval_flags(state, options);
       }
+      options.shows_null = state.old_rules.shows_mentioned_null;
       options.check_recipe(options);
       std::unique_ptr<RunLock> lock = rewind_before_session(context, options, std::move(opened));
       options.from.clear();

@@ -6,6 +6,7 @@
 
 #include "engine/advice/kept_steps.h"
 #include "engine/base/path.h"
+#include "engine/step/replay/changed_inputs.h"
 #include "engine/step/replay/step_changes.h"
 
 namespace runbook {
@@ -42,6 +43,13 @@ void watch_rerun_outputs(Session& session) {
   session.before_attempt = [watch](const std::string& path, Kind kind, CancelPtr cancel) {
     return compare_after_repeated_work(watch, path, kind, std::move(cancel));
   };
+}
+
+void check_last_rerun_outputs(Session& session) {
+  if (!session.is_replaying() && !steps_kept_after_rerun(session.state()).kept.empty()) {
+    session.inputs.pause();
+    check_inputs_after_pause(session, "");
+  }
 }
 
 }  // namespace runbook

@@ -8,5 +8,7 @@ namespace runbook {
 
 /// Has the files compared after each repeated step or loop, if finished steps follow one.
 void watch_rerun_outputs(Session& session);
+/// Compares them at the end of the recipe, in case no step has followed. Throws SessionStop.
+void check_last_rerun_outputs(Session& session);
 
 }  // namespace runbook

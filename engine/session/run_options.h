@@ -109,7 +109,8 @@ struct RunOptions {
 
   /// Throws Error(recipe_mistake). Called before the recipe is executed, except to end a run.
   std::function<void(const RunOptions&)> check_recipe = [](const RunOptions& /*options*/) {};
-  FindExpectedSteps expected_steps{};        ///< for questions at a terminal; may be empty
+  bool shows_null = false;             ///< for check_recipe: OldRunRules::shows_mentioned_null
+  FindExpectedSteps expected_steps{};  ///< for questions at a terminal; may be empty
   std::function<RecipeOutline()> outline{};  ///< for --until; may be empty
 
   // Of tests

@@ -16,6 +16,7 @@
 #include "engine/session/admission.h"
 #include "engine/session/location/directory_change.h"
 #include "engine/session/prepared_run.h"
+#include "engine/step/replay/rollback_watch.h"
 
 namespace runbook {
 namespace {
@@ -87,10 +88,11 @@ std::unique_ptr<RunLock> rewind_before_session(const RunContext& context, RunOpt
   change.check_commit();
   change.check_sources();
   run.take_inputs(context.reporter);
-  run.parts.journal.close();
   const RunState& state = run.parts.journal.state();
-  append_directly(store, options.run, context.clock,
-                  {{.payload = rewind_event(state, options.run, options.from)}});
+  const event::RunRewound rewound = rewind_event(state, options.run, options.from);
+  record_interrupted_rollbacks(run.parts.session, rewound.forgotten);
+  run.parts.journal.close();
+  append_directly(store, options.run, context.clock, {{.payload = rewound}});
   if (!options.is_from_prompt) {
     context.reporter.notice(rewound_notice(state, options));
   }

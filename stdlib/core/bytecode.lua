@@ -18,6 +18,7 @@ end
 -- Opcodes differ between versions of LuaJIT, so they are read from samples.
 local UGET, TGETS, _, TGETV = unpack(opcodes(function() return util.field[util] end))
 local GGET, KSTR, CALL = unpack(opcodes(function() return (require 'name') end))
+local TAIL_CALL = opcodes(function() return require 'name' end)[3]
 
 -- The interpreter rewrites a loop over `pairs` into an ordinary one when it first executes it.
 local rewritten = {}
@@ -29,6 +30,7 @@ end
 --- @class bytecode.Use a value from outside the function. Its items are the keys that select a part: strings or uses
 --- @field upvalue? string
 --- @field module? string
+--- @field is_any_library? boolean `require` gets a computed name
 
 --- Returns the use that starts at `pc`, if there is one, and the position after it. A key counts only if its
 --- instruction overwrites the table's register: otherwise the function still has the whole table.
@@ -37,8 +39,11 @@ local function read_use(code, pc)
   local use
   if first.op == UGET then
     use, pc = { upvalue = util.funcuvname(code, first.d) }, pc + 1
-  elseif first.op == GGET and util.funck(code, -first.d - 1) == 'require' and second.op == KSTR
-      and instruction(code, pc + 2).op == CALL then
+  elseif first.op == GGET and util.funck(code, -first.d - 1) == 'require' then
+    local third = instruction(code, pc + 2).op
+    if second.op ~= KSTR or third ~= CALL and third ~= TAIL_CALL then
+      return { is_any_library = true }, pc + 1
+    end
     use, pc = { module = util.funck(code, -second.d - 1) }, pc + 3
   else
     return nil, pc + 1
@@ -58,7 +63,7 @@ end
 
 --- Adds a nested function's use, unless it is of a local variable. A variable key may be local, so it selects nothing.
 local function inherit(outer, use)
-  local part, is_constant = { upvalue = use.upvalue, module = use.module }, true
+  local part, is_constant = { upvalue = use.upvalue, module = use.module, is_any_library = use.is_any_library }, true
   for index, key in ipairs(use) do
     if type(key) == 'table' then
       is_constant = false
@@ -67,7 +72,7 @@ local function inherit(outer, use)
       part[index] = key
     end
   end
-  if use.module or outer.upvalues[use.upvalue] then
+  if not use.upvalue or outer.upvalues[use.upvalue] then
     outer.uses[#outer.uses + 1] = part
   end
 end

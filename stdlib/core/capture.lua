@@ -100,8 +100,12 @@ local function open_function(fn, add)
     code.shape, codes[info.proto] = 'function ' .. node(code.text), code
   end
   for _, use in ipairs(code.uses) do
-    local value, name = resolve(fn, code, use)
-    add(info.source:find '^@' and name or '', value)
+    if not use.is_any_library then
+      local value, name = resolve(fn, code, use)
+      add(info.source:find '^@' and name or '', value)
+    elseif info.source:find '^@' then -- the code of modules requires only other modules
+      add('a library', { native.has_old_library or nil })
+    end
   end
   return code.shape
 end

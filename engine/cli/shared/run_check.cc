@@ -61,7 +61,7 @@ Mistakes run_check_mistakes(const RunOptions& options, const ModuleList& modules
   }
   for (const std::filesystem::path& recipe : recipes) {
     if (!is_installed(recipe)) {
-      add(checker.check_before_run(recipe));
+      add(checker.check_before_run(recipe, options.shows_null));
     }
   }
   return mistakes;
@@ -115,7 +115,7 @@ void check_for_run(const RunOptions& options, const Context& context) {
   } catch (const Error&) {  // the recipe is checked
   }
   Mistakes mistakes;
-  bool may_cache = options.dry_run == nullptr;
+  bool may_cache = options.dry_run == nullptr && !options.shows_null;
   try {
     Checker checker(options.root, context.modules, checker_definitions);
     mistakes = run_check_mistakes(options, context.modules, checker);

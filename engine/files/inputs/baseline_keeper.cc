@@ -10,6 +10,7 @@
 #include <system_error>
 #include <utility>
 
+#include "engine/base/advice_text.h"
 #include "engine/base/error.h"
 #include "engine/base/fs/change_stamp.h"
 #include "engine/base/log.h"
@@ -155,7 +156,13 @@ BaselineKeeper::Notes BaselineKeeper::compare(bool is_paused) {
       notes.insert(notes.end(), more.begin(), more.end());
     }
   } catch (const Error& error) {
-    notes.push_back("cannot check the files that finished steps have used: " + error.message);
+    notes.push_back("cannot compare the files that finished steps have used: " + error.message);
+    if (!earlier || !earlier->is_accepted) {
+      throw answered_error(Code::files_differ, notes.back(),
+                           {{"once that is corrected", {CommandLine{"resume", journal_.run()}}},
+                            {"or keep the finished steps, even if their files have changed",
+                             {CommandLine{"resume", journal_.run(), {{"--accept-files"}}}}}});
+    }
   }
   return notes;
 }

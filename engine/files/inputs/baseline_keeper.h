@@ -24,7 +24,8 @@ class BaselineKeeper {
   BaselineKeeper(Journal& journal, const SecretVault& vault, const ProjectPaths& project,
                  std::filesystem::path run_directory);
 
-  /// Records the changes since the last pause or session. Writes no file.
+  /// Records the changes since the last pause or session. Writes no file. Throws
+  /// Error(files_differ) if it cannot compare the files.
   Notes compare(bool is_paused);
   /// Records the edits during the session, and a new baseline.
   Notes take();

@@ -20,6 +20,7 @@ struct EarlierCheckout {
   /// The paths that another check compares after a move, or whose earlier content is not recorded.
   std::set<std::string> omitted{};
   bool may_be_same_directory = false;  ///< although the directory's ID differs
+  bool is_accepted = false;            ///< --accept-files: the comparison may fail
 };
 
 }  // namespace runbook

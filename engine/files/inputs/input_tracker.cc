@@ -148,8 +148,12 @@ void InputTracker::add_call(const StepState& step, const CallUsage& call) {
 }
 
 void InputTracker::add_reads(const StepState& step, CommandReads reads) {
+  const auto call = once_calls_.find(step.index);
   if (reads.has_opened_head) {
     unfinished_[step.index].has_run_git = true;
+    if (call != once_calls_.end()) {
+      call->second.files.has_run_git = true;
+    }
   }
   for (CommandReads::Names* names : {&reads.files, &reads.listings, &reads.patterns}) {
     if (std::erase_if(*names, [](const std::string& name) { return !is_utf8(name); }) > 0) {
@@ -160,7 +164,7 @@ void InputTracker::add_reads(const StepState& step, CommandReads reads) {
   if (reads.empty() && reads.problem.empty()) {
     return;
   }
-  if (const auto call = once_calls_.find(step.index); call != once_calls_.end()) {
+  if (call != once_calls_.end()) {
     call->second.files.reads.add(reads);
   }
   CommandReads& all = unfinished_[step.index].reads;
@@ -222,8 +226,9 @@ std::vector<std::string> InputTracker::compare() {
       }
     }
   }
-  needs_comparison_ = false;
-  return project_.root.empty() ? std::vector<std::string>() : baseline_->compare(is_paused_);
+  auto notes = project_.root.empty() ? std::vector<std::string>() : baseline_->compare(is_paused_);
+  needs_comparison_ = false;  // after an error, the next session needs the old baseline
+  return notes;
 }
 
 void InputTracker::pause() {

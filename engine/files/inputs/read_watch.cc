@@ -5,10 +5,12 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstddef>
+#include <ctime>
 #include <fstream>
 #include <set>
 #include <string_view>
 #include <system_error>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -87,6 +89,7 @@ class ReadWatch::Watch {
       reads->certain_listings.emplace();
     }
     running_.push_back(reads);
+    ::clock_gettime(CLOCK_REALTIME_COARSE, &last_start_);  // the clock of file times
     await_events();
     return reads;
   }
@@ -152,7 +155,7 @@ class ReadWatch::Watch {
 
   /// IN_ACCESS would overflow the queue. Closing a directory ends a listing.
   int add_watch(const std::string& directory) {
-    return inotify_.add(root_, directory, IN_CLOSE_NOWRITE | IN_CREATE | IN_MOVED_TO);
+    return inotify_.add(root_, directory, IN_CLOSE | IN_CREATE | IN_MOVED_TO);
   }
 
   /// A checkout, a pull or a new submodule adds directories, and a replaced one loses its watch.
@@ -192,7 +195,20 @@ class ReadWatch::Watch {
     }
   }
 
+  /// A file that was opened for writing, but has not changed, was only read. SQLite does that.
+  bool has_read_writable_file(const Inotify::Event& event) const {
+    if (running_.empty() || (!event.directory.empty() && event.directory == run_directory_)) {
+      return false;
+    }
+    const struct stat status = link_status(root_, join_path(event.directory, event.entry));
+    return status.st_size > 0 && std::tie(status.st_ctim.tv_sec, status.st_ctim.tv_nsec) <
+                                     std::tie(last_start_.tv_sec, last_start_.tv_nsec);
+  }
+
   void receive(const Inotify::Event& event) {
+    if ((event.mask & IN_CLOSE_WRITE) != 0 && !has_read_writable_file(event)) {
+      return;
+    }
     if (event.directory == kGitDirectory || event.directory == kOwnGitDirectory) {
       receive_git_event(event);
       return;
@@ -253,6 +269,7 @@ class ReadWatch::Watch {
   bool is_holding_index_ = false;
   bool may_git_scan_ = false;
   int store_reads_ = 0;
+  timespec last_start_{};  ///< of a command
   std::string problem_;
   std::set<std::string> removed_;
   std::set<std::string> created_;      ///< watched from the next command on

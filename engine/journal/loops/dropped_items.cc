@@ -5,7 +5,6 @@
 
 #include "engine/base/path.h"
 #include "engine/journal/failures.h"
-#include "engine/journal/former_steps.h"
 #include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/records/input_records.h"
 
@@ -28,8 +27,7 @@ bool is_dropped_item(const RunState& state, const SessionView& view, const StepS
   }
   const bool is_accounted_for = step.handled || step.is_moved || is_ending(step.path) ||
                                 is_tolerated(state, step) || is_closed(state, step.path);
-  return !is_accounted_for && !was_edited_between(state, step.started, state.last + 1) &&
-         was_item_left_out(state, view, step);
+  return !is_accounted_for && was_item_left_out(state, view, step);
 }
 
 }  // namespace

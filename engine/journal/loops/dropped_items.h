@@ -1,6 +1,5 @@
 #pragma once
-// Items that have had a side effect, did not finish, and are no longer in their loop's list,
-// although the recipe was not edited.
+// Items that have had a side effect, did not finish, and are no longer in their loop's list.
 
 #include <vector>
 

@@ -1,14 +1,19 @@
 #include "engine/lua/calls/call_inputs.h"
 
+#include <functional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include <lua.hpp>
 
 #include "engine/base/fs/file.h"
+#include "engine/base/log.h"
 #include "engine/base/path.h"
+#include "engine/files/git/tracked_files.h"
+#include "engine/files/inputs/read_watch.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/lua/calls/call_stack.h"
 #include "engine/step/replay/attempt_replay.h"
@@ -101,6 +106,21 @@ void track_secrets(Session& session, const Scope& scope, const Json& options) {
   }
 }
 
+bool is_git_command(Call& call) {
+  const auto argv = call.options().find("argv");
+  return argv != call.options().end() && !argv->empty() && argv->front() == "git";
+}
+
+const StepState* step_with_reads(const Session& session, const Scope* scope, Call& call) {
+  if (scope == nullptr || scope->mode != Mode::act || !scope->in_step() || call.keeps() ||
+      session.dry_run != nullptr || call.host().answers != nullptr ||
+      session.settings.root.empty() || is_ending(scope->attempt->path)) {
+    return nullptr;
+  }
+  const StepState* step = session.state().find_step(scope->attempt->path);
+  return step == nullptr || only_waits(step->kind) ? nullptr : step;
+}
+
 }  // namespace
 
 void set_in_recipe_setup(lua_State* L, bool is_inside) {
@@ -156,17 +176,47 @@ void track_inputs(lua_State* L, Session& session, const Scope& scope, const Prim
 }
 
 const StepState* observed_step(const Session& session, const Scope* scope, Call& call) {
-  const Host& host = call.host();
-  const auto argv = call.options().find("argv");
-  const bool is_git = argv != call.options().end() && !argv->empty() && argv->front() == "git";
-  if (scope == nullptr || scope->mode != Mode::act || !scope->in_step() ||
-      (is_call_of_module(*scope->attempt) && !is_git) || call.keeps() ||
-      session.dry_run != nullptr || host.answers != nullptr || session.settings.root.empty() ||
-      is_ending(scope->attempt->path)) {
+  const StepState* step = step_with_reads(session, scope, call);
+  return step != nullptr && is_call_of_module(*scope->attempt) && !is_git_command(call) ? nullptr
+                                                                                        : step;
+}
+
+std::shared_ptr<CommandReads> begin_tool_reads(Session& session, const Scope& scope,
+                                               const Primitive& primitive, Call& call) {
+  if (step_with_reads(session, &scope, call) == nullptr) {
     return nullptr;
   }
-  const StepState* step = session.state().find_step(scope->attempt->path);
-  return step == nullptr || only_waits(step->kind) ? nullptr : step;
+  // These modules select their own reads. `terraform init` reads files that it does not apply.
+  const std::string_view module = primitive.module->name;
+  if (module == "terraform" ||
+      (module == "process" && observed_step(session, &scope, call) != nullptr)) {
+    return nullptr;
+  }
+  Host& host = call.host();
+  return host.of_session<ReadWatch>().begin_command(session.loop, host.root, host.run_folder);
+}
+
+Task<void> end_tool_reads(Session& session, const Scope& scope, Host& host,
+                          std::shared_ptr<CommandReads> observed) {
+  auto& watch = host.of_session<ReadWatch>();
+  watch.drain();
+  CommandReads reads{.files = std::move(observed->files)};
+  observed.reset();
+  if (reads.empty()) {
+    co_return;
+  }
+  std::function<void()> keep_tracked = [&reads, &host] {
+    try {
+      const TrackedFiles tracked = host.workspace == JobWorkspace::none
+                                       ? list_tracked_files(host.root)
+                                       : list_installed_files(host.root);
+      std::erase_if(reads.files, [&](const std::string& name) { return !tracked.contains(name); });
+    } catch (const Error& error) {  // then all of them count
+      log_debug(error.message);
+    }
+  };
+  co_await watch.scan_checkout(session.loop, std::move(keep_tracked));
+  session.inputs.add_reads(*session.state().find_step(scope.attempt->path), std::move(reads));
 }
 
 CommandReads counted_reads(const Scope& scope, CommandReads reads) {

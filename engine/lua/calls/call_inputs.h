@@ -1,6 +1,8 @@
 #pragma once
 // Tells the session's InputTracker which files a call reads, and whether it has a side effect.
 
+#include <memory>
+
 #include "engine/lua/calls/primitive.h"
 #include "engine/step/session.h"
 
@@ -17,9 +19,17 @@ void track_inputs(lua_State* L, Session& session, const Scope& scope, const Prim
                   const Json& options);
 
 /// Returns the step for which the reads of this call's command count; null if they count for none.
-/// A module declares its inputs instead, and a command with `keep` reads credentials.
+/// A module's command has begin_tool_reads() instead, and a command with `keep` reads credentials.
 const StepState* observed_step(const Session& session, const Scope* scope, Call& call);
 /// Returns those reads. Of a module's Git command, only whether it has opened HEAD counts.
 CommandReads counted_reads(const Scope& scope, CommandReads reads);
+
+/// Observes a module's call that has a side effect, and may run a tool. Returns null if its reads
+/// do not count.
+std::shared_ptr<CommandReads> begin_tool_reads(Session& session, const Scope& scope,
+                                               const Primitive& primitive, Call& call);
+/// Adds the tracked files that the tool has read. Others are often its credentials or its state.
+Task<void> end_tool_reads(Session& session, const Scope& scope, Host& host,
+                          std::shared_ptr<CommandReads> observed);
 
 }  // namespace runbook::lua

@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <exception>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string_view>
 #include <utility>
@@ -17,6 +18,7 @@
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/locations/left_files.h"
 #include "engine/journal/records/kinds.h"
+#include "engine/lua/calls/call_inputs.h"
 
 namespace runbook::lua {
 namespace {
@@ -66,11 +68,6 @@ void record_file_writer(Session& session, const std::string& file,
   }
 }
 
-std::string unsaved_warning(const std::string& file, const std::string& problem) {
-  return plain_text(fmt::format(
-      "{} is not saved with the run, and will be lost with the job's storage: {}", file, problem));
-}
-
 /// Returns false for the modules that only send requests or change the project state.
 bool may_edit_files(const Primitive& primitive) {
   constexpr std::array<std::string_view, 6> kWithoutFiles{"chainlink", "eth",  "http",
@@ -101,12 +98,17 @@ Task<Json> run_then_record_project(Session& session, const Scope& scope, const P
   if (is_watched) {
     co_await recorder.begin_call(session, host, editor);
   }
+  std::shared_ptr<CommandReads> reads =
+      is_watched && !is_local ? begin_tool_reads(session, scope, primitive, call) : nullptr;
   Json result;
   std::exception_ptr failure;
   try {
     result = co_await primitive.function->run(call);
   } catch (const std::exception&) {
     failure = std::current_exception();
+  }
+  if (reads) {
+    co_await end_tool_reads(session, scope, host, std::move(reads));
   }
   if ((host.workspace != JobWorkspace::none && !is_local) || (runs_tool(primitive) && !failure)) {
     co_await call.record_file(host.root);
@@ -146,10 +148,6 @@ Task<void> FileRecorder::record(Session& session, Host& host, std::filesystem::p
   }
   const std::optional<std::string> file = name_in_project(session, host, path);
   if (!file) {
-    if (writer.is_key && session.vault.is_masked_in(path.string())) {
-      session.warn("unsaved_key", unsaved_warning("the generated key " + path.string(),
-                                                  "its name contains a secret"));
-    }
     co_return;
   }
   const bool is_verified = !are_files_unverified(session.state());
@@ -231,7 +229,10 @@ void FileRecorder::note_saving(Session& session, const std::string& file,
   if (problem.empty()) {
     unsaved_.erase(file);
   } else if (unsaved_.insert(file).second && unsaved_.size() <= kMostFilesReported) {
-    session.warn("unsaved_file", unsaved_warning(file, problem));
+    session.warn("unsaved_file",
+                 plain_text(fmt::format(
+                     "{} is not saved with the run, and will be lost with the job's storage: {}",
+                     file, problem)));
   }
 }
 

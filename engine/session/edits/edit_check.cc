@@ -240,7 +240,7 @@ bool EditCheck::record(const ComparedSteps& compared) {
       run_.changed_files.push_back(path);
     }
   }
-  bool differs = false;
+  bool differs = comparison_->has_doubts();
   for (const auto& [path, finding] : compared.findings) {
     const StepState& step = *state.find_step(path);
     EditedValues edited{.found = state.last + 1, .is_allowed = finding.is_allowed};
@@ -267,6 +267,7 @@ bool EditCheck::record(const ComparedSteps& compared) {
       session_.journal.append(records::kEditedValues.event(edited), path);
     }
   }
+  comparison_->record_doubts();
   record_inserted_steps(session_, compared);
   print_notes(compared);
   is_complete_ = compared.unreached.empty();
@@ -345,6 +346,9 @@ void EditCheck::watch_attempts() {
 
 void EditCheck::check_new_results(const std::string& next) {
   const RunState& state = session_.state();
+  if (comparison_ != nullptr && comparison_->record_doubts()) {
+    check_edited_values(session_);
+  }
   // No step can use an item's result before its loop has ended.
   const auto is_available = [&](const std::string& path) {
     const StepState* step = state.find_step(path);

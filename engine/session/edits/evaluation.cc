@@ -2,7 +2,6 @@
 
 #include <ctime>
 #include <optional>
-#include <string_view>
 #include <utility>
 
 #include <lua.hpp>
@@ -119,6 +118,7 @@ class EvaluationPass {
                   {"run_id", context_.parts.run_id},
                   {"has_limit", !recorded_limit(session_.state()).empty()},
                   {"is_listing", recipe_.listing != EvaluatedRecipe::Listing::none},
+                  {"has_old_library", recipe_.has_old_library},
                   {"parameters", recipe_.parameters}});
     for (const luaL_Reg& native :
          {luaL_Reg{"upvalue", push_function_upvalue},
@@ -190,8 +190,7 @@ class EvaluationPass {
     return context_.versions.present_path(lua::text_at(L, 1), recipe_.results_at);
   }
 
-  // wanted(path): whether it needs a snapshot, whether a path below it is wanted, whether the run
-  // has it, and whether it is entered as a new step
+  // wanted(path): whether it needs a snapshot, is entered, is recorded, and is entered as new
   int wanted(lua_State* L) const {
     using enum EvaluatedRecipe::Listing;
     const std::string path = present_path(L);
@@ -199,7 +198,10 @@ class EvaluationPass {
     const StepState* step = session_.state().find_step(path);
     const bool is_new = step == nullptr || step->attempts == 0 || !has_result(step->state);
     lua_pushboolean(L, recipe_.listing == none && recipe_.wanted.contains(path) ? 1 : 0);
-    lua_pushboolean(L, below != recipe_.wanted.end() && is_under(*below, path) ? 1 : 0);
+    const bool is_entered =
+        (below != recipe_.wanted.end() && is_under(*below, path)) ||
+        context_.versions.has_rename_below(lua::text_at(L, 1), recipe_.results_at);
+    lua_pushboolean(L, is_entered ? 1 : 0);
     lua_pushboolean(L, step != nullptr ? 1 : 0);
     lua_pushboolean(L, recipe_.listing == with_new_steps && is_new ? 1 : 0);
     return 4;

@@ -38,6 +38,7 @@ struct EvaluatedRecipe {
   /// The version with which this one is compared. Only equal calls of `setup` share its results.
   const Evaluation* current = nullptr;
   Listing listing = Listing::none;
+  bool has_old_library = false;  ///< a library of the run has been edited since this version
 };
 
 struct Evaluation {

@@ -41,6 +41,8 @@ Task<void> compare_copy(PreparedRun& copy) {
     copy.edits.find_result_users();
   } catch (const Error& error) {
     log_debug(error.message);
+  } catch (const SessionStop& stop) {  // the next session reports it
+    log_debug(stop.error.message);
   }
   copy.parts.loop.stop();
 }

@@ -1,5 +1,6 @@
 #include "engine/session/edits/run_versions.h"
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 #include <variant>
@@ -35,6 +36,9 @@ void add_to_versions(RunVersions& versions, const RunState& state, const Event& 
     }
   } else if (const auto* marked = std::get_if<event::StepMarked>(&event.payload)) {
     const StepState* old = state.find_step(marked->renamed_from);
+    if (!marked->renamed_from.empty()) {
+      versions.new_paths[event.sequence] = event.step;
+    }
     if (!marked->renamed_from.empty() && (old == nullptr || old->kind != Kind::item)) {
       versions.renames[event.sequence] = {marked->renamed_from, event.step};
     }
@@ -58,6 +62,12 @@ std::string RunVersions::present_path(std::string path, Sequence event) const {
     }
   }
   return path;
+}
+
+bool RunVersions::has_rename_below(const std::string& path, Sequence event) const {
+  return std::any_of(renames.upper_bound(event), renames.end(), [&path](const auto& entry) {
+    return is_under(parent_path(entry.second.from), path);
+  });
 }
 
 const StepState* RunVersions::step_at(const RunState& state, const std::string& path,

@@ -26,9 +26,12 @@ struct RunVersions {
   };
   /// By their event. Those of items are left out, because a new key usually means a new value.
   std::map<Sequence, Rename> renames;
+  std::map<Sequence, std::string> new_paths;  ///< of all renames, likewise
 
   /// Returns the present path of the step that had this one at the event.
   std::string present_path(std::string path, Sequence event) const;
+  /// Returns whether a step below this path has been renamed or moved since the event.
+  bool has_rename_below(const std::string& path, Sequence event) const;
   /// Returns the step with the result that it had at this event, or else with its nearest result.
   /// Returns null if the run has no such step.
   const StepState* step_at(const RunState& state, const std::string& path, Sequence event) const;

@@ -38,6 +38,10 @@ bool has_same_bytecode(std::string_view left, std::string_view right) {
 
 }  // namespace
 
+bool is_same_program(const std::string& left, const std::string& right) {
+  return left == right || has_same_bytecode("(...)" + left + "\nend", "(...)" + right + "\nend");
+}
+
 void ignore_reformatted_steps(Session& session, const RunVersions& versions) {
   std::map<std::int64_t, std::string_view> functions;
   for (const auto& [hash, text] : versions.texts) {

@@ -5,19 +5,15 @@
 #include <string_view>
 #include <utility>
 
-#include "engine/advice/gate_evidence.h"
-#include "engine/advice/input_answers.h"
-#include "engine/advice/outdated_work.h"
-#include "engine/advice/repeating_commands.h"
 #include "engine/base/fs/installed.h"
 #include "engine/base/path.h"
-#include "engine/journal/fold.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/records/edited_values.h"
 #include "engine/journal/records/input_records.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/session/edits/fixed_approvals.h"
 #include "engine/session/edits/inserted_steps.h"
+#include "engine/session/edits/same_code.h"
 
 namespace runbook {
 namespace {
@@ -81,6 +77,12 @@ std::map<std::size_t, EvaluatedRecipe> steps_by_baseline(const RunState& state,
   return by_session;
 }
 
+bool is_recipe_of_run(const RunState& state, const std::string& file) {
+  return file == state.created.recipe ||
+         std::ranges::any_of(records::kChildCall.all(state),
+                             [&file](const auto& call) { return call.value.file == file; });
+}
+
 /// A null value means that the parameter was not set.
 void set_evaluated_parameter(EvaluatedRecipe& recipe, const std::string& name, const Json& value) {
   recipe.parameters[name] = value;
@@ -90,21 +92,6 @@ void set_evaluated_parameter(EvaluatedRecipe& recipe, const std::string& name, c
 }
 
 }  // namespace
-
-RunState with_outdated_steps(const RunState& state, const std::set<std::string>& paths) {
-  RunState outdated = state;
-  const std::set<std::string_view> selected(paths.begin(), paths.end());
-  for (const StepState& step : state.steps) {
-    if (step.state == State::ok ? is_under_any(step.path, selected) : paths.contains(step.path)) {
-      Event event;
-      event.sequence = outdated.last + 1;
-      event.step = step.path;
-      event.payload = records::kEditedValues.event({.found = event.sequence, .names = {""}});
-      apply(outdated, std::move(event));
-    }
-  }
-  return outdated;
-}
 
 StepComparison::StepComparison(EngineParts& parts, const RunOptions& options, SourceReader source,
                                Json parameters, RunVersions versions)
@@ -153,6 +140,9 @@ EvaluatedRecipe StepComparison::baseline(EvaluatedRecipe recipe, std::size_t ses
     return hash == then.sources.end() ? std::nullopt
                                       : std::optional(context_.versions.texts.at(hash->second));
   };
+  recipe.has_old_library = std::ranges::any_of(edited_sources(session), [this](const auto& file) {
+    return !is_recipe_of_run(state_, file.first);
+  });
   for (const auto& [name, value] : then.parameters.items()) {
     const bool is_replaced = with_parameters && records::kMayChange.exists(state_, name);
     if (recipe.scope.empty() && (is_replaced || !recipe.parameters.contains(name))) {
@@ -160,6 +150,22 @@ EvaluatedRecipe StepComparison::baseline(EvaluatedRecipe recipe, std::size_t ses
     }
   }
   return recipe;
+}
+
+const std::map<std::string, std::string>& StepComparison::edited_sources(
+    std::size_t session) const {
+  const auto [entry, is_new] = edited_sources_.try_emplace(session);
+  if (!is_new) {
+    return entry->second;
+  }
+  for (const auto& [path, hash] : context_.versions.sessions.at(session).sources) {
+    const std::optional<std::string> text = source_(path);
+    if (text && !is_installed(options_.root / find_named_file(options_.root, path)) &&
+        !is_same_program(*text, context_.versions.texts.at(hash))) {
+      entry->second[path] = *text;
+    }
+  }
+  return entry->second;
 }
 
 // An approval covers the values that it showed, even those of parameters that may change.
@@ -231,11 +237,14 @@ void StepComparison::compare_baseline(const EvaluatedRecipe& earlier, std::size_
 Evaluation StepComparison::with_edited_calls(Evaluation caller,
                                              const std::set<std::string>& finished,
                                              std::optional<std::size_t> session) {
+  if (state_.edits.empty() && edited_sources(context_.versions.sessions.size() - 1).empty()) {
+    return caller;
+  }
   for (std::size_t index = 0; index < caller.requests.size(); ++index) {  // the list grows
     const std::string path = caller.requests[index].path;
     const auto call =
         caller.requests[index].is_call ? records::kChildCall.find(state_, path) : std::nullopt;
-    if (!call || !state_.edited_files.contains(call->file) ||
+    if (!call || is_installed(options_.root / find_named_file(options_.root, call->file)) ||
         is_kept_on_resume(state_, parent_path(path))) {
       continue;
     }
@@ -299,6 +308,13 @@ ComparedSteps StepComparison::compare_with_baselines() {
     }
     compare_order(recipe, now, result);
   }
+  find_doubted_steps(result);
+  const auto differs = [](const auto& entry) { return !entry.second.differences.empty(); };
+  if (!doubted_.empty() || std::ranges::any_of(result.findings, differs)) {
+    // An answer also accepts the edited files that no evaluation has loaded.
+    const auto& edited = edited_sources(context_.versions.sessions.size() - 1);
+    result.sources.insert(edited.begin(), edited.end());
+  }
   return result;
 }
 
@@ -347,52 +363,6 @@ ComparedSteps StepComparison::compare_with_parameters(const Json& earlier) {
     }
   }
   return result;
-}
-
-EditRepair StepComparison::repair(std::set<std::string> paths) {
-  for (EvaluatedRecipe& recipe : current_recipes()) {
-    if (std::ranges::none_of(recipe.wanted,
-                             [&](const std::string& path) { return paths.contains(path); })) {
-      continue;
-    }
-    const Evaluation now = evaluate_recipe(context_, recipe);
-    recipe.current = &now;
-    recipe.changes_result = [&](const std::string& path, ValueGraph::Id snapshot) {
-      if (now.snapshots.contains(path) &&
-          !context_.graph.compare(now.snapshots.at(path), snapshot).empty()) {
-        paths.insert(path);
-      }
-      return paths.contains(path);
-    };
-    evaluate_recipe(context_, recipe);
-  }
-  const std::set<std::string> users = paths;
-  const RunState outdated = with_outdated_steps(state_, paths);
-  const std::string& run = context_.parts.run_id;
-  const bool is_recommended =
-      std::ranges::any_of(answers_for_changed_inputs(outdated, run), &Suggestion::is_recommended);
-  const auto rerun_paths = [&] {
-    Suggestion command{.command = "resume",
-                       .run = run,
-                       .options = options_to_rerun(outdated, {paths.begin(), paths.end()}),
-                       .is_recommended = is_recommended,
-                       .name = "--rerun"};
-    std::erase_if(command.options, [](const auto& option) { return option.flag != "--rerun"; });
-    return with_repeated_work(state_, std::move(command));
-  };
-  const auto reads = reads_for_gates(state_, restarted_steps(state_, rerun_paths()));
-  paths.insert(reads.begin(), reads.end());
-  Suggestion command = rerun_paths();
-  const OutdatedSteps work(outdated);
-  if (work.has_consumers()) {  // otherwise they are the finished items of a corrected list
-    const std::set<std::string_view> repeated(paths.begin(), paths.end());
-    for (const StepState* step : work.later()) {
-      if (!is_under_any(step->path, repeated)) {
-        paths.insert(step->path);
-      }
-    }
-  }
-  return {std::move(command), correction_list(outdated), users, rerun_paths()};
 }
 
 }  // namespace runbook

@@ -10,6 +10,7 @@
 
 #include "engine/advice/correction_list.h"
 #include "engine/advice/suggestion.h"
+#include "engine/journal/records/edited_values.h"
 #include "engine/session/edits/evaluation.h"
 #include "engine/session/run_options.h"
 
@@ -48,6 +49,10 @@ class StepComparison {
 
   /// Compares each step with the session in which it finished or was accepted.
   ComparedSteps compare_with_baselines();
+  /// Returns whether that could not compare some work with an edited recipe.
+  bool has_doubts() const { return !doubted_.empty(); }
+  /// Records such work as outdated once the session has kept it. Returns whether there was any.
+  bool record_doubts();
   /// Compares only the effect of the parameters. The findings include calls of other recipes.
   ComparedSteps compare_with_parameters(const Json& earlier);
   /// Returns --rerun for these paths, for the steps that use their results, and for later gates
@@ -57,12 +62,17 @@ class StepComparison {
  private:
   std::vector<EvaluatedRecipe> current_recipes() const;
   EvaluatedRecipe baseline(EvaluatedRecipe recipe, std::size_t session, bool with_parameters) const;
+  /// Returns the present text of the project's files whose code has changed since that session.
+  const std::map<std::string, std::string>& edited_sources(std::size_t session) const;
+  void find_doubted_steps(ComparedSteps& result);
+  EditedValues doubt() const;
   /// Returns the snapshots of the wanted gates, with all parameters of that session.
   std::map<std::string, ValueGraph::Id> approved_values(EvaluatedRecipe recipe,
                                                         std::size_t session);
   void compare_baseline(const EvaluatedRecipe& earlier, std::size_t session, const Evaluation& now,
                         ComparedSteps& result);
-  /// Adds the requests of edited called recipes: those of a session, or else the current ones.
+  /// Adds the requests of called recipes after an edit: those of a session, or else the current
+  /// ones.
   Evaluation with_edited_calls(Evaluation caller, const std::set<std::string>& finished,
                                std::optional<std::size_t> session);
   void compare_order(EvaluatedRecipe recipe, const Evaluation& now, ComparedSteps& result);
@@ -72,6 +82,8 @@ class StepComparison {
   SourceReader source_;
   Json parameters_;
   EvaluationContext context_;
+  std::set<std::string> doubted_;  ///< until record_doubts()
+  mutable std::map<std::size_t, std::map<std::string, std::string>> edited_sources_;
 };
 
 }  // namespace runbook

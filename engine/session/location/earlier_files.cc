@@ -125,6 +125,7 @@ std::shared_ptr<const EarlierCheckout> find_earlier_checkout(
     Store& store, const RunState& state, const RunOptions& options, bool has_moved,
     const std::vector<std::string>& run_files) {
   auto earlier = std::make_shared<EarlierCheckout>();
+  earlier->is_accepted = options.accept_files;
   if (options.submission != 0) {
     earlier->archive = string_field(state.submission.value().request, "files");
     earlier->archived =

@@ -14,6 +14,7 @@
 #include "engine/base/advice_text.h"
 #include "engine/base/path.h"
 #include "engine/journal/locations/left_files.h"
+#include "engine/journal/records/file_changes.h"
 #include "engine/journal/records/input_changes.h"
 #include "engine/journal/records/input_records.h"
 #include "engine/journal/records/session_context.h"
@@ -94,6 +95,24 @@ bool has_only_committed(const RunState& state, const StepState& step, const Step
          std::ranges::count(state.calls_of(step), "git.commit", &CallState::primitive) > 0;
 }
 
+/// Returns the event at which the work that a resume keeps of this step last ran Git; 0 if never.
+Sequence last_git_use(const RunState& state, const InputHistory& history, const StepState& step) {
+  if (has_result(step.state)) {
+    const StepUsage* usage = step.state == State::ok ? history.usage_of(step) : nullptr;
+    const bool has_used =
+        usage != nullptr && usage->has_run_git && !has_only_committed(state, step, *usage);
+    return has_used ? step.finished : 0;
+  }
+  Sequence last = 0;
+  for (const CallState* call : state.calls_of(step)) {
+    const auto usage = records::kCallFiles.find(state, step.path, std::to_string(call->begun));
+    if (usage && usage->has_run_git) {
+      last = call->begun;
+    }
+  }
+  return last;
+}
+
 /// Reading the journal again is slow, and needless unless HEAD has moved: now, or so that the run
 /// has a finding. Returns an empty string otherwise.
 std::string head_to_compare(const RunState& state, const RunOptions& options) {
@@ -171,10 +190,9 @@ std::vector<OldCommit> find_old_git_uses(Store& store, const RunState& state,
   };
   std::vector<OldCommit> uses;
   for (const StepState& step : state.steps) {
-    const StepUsage* usage = step.state == State::ok ? history.usage_of(step) : nullptr;
-    if (usage != nullptr && usage->has_run_git && !step.is_moved && !is_ending(step.path) &&
-        !has_only_committed(state, step, *usage) && !has_old_tag(step.path) &&
-        superseded.includes(step.finished) && superseded.includes(history.current_at(step)) &&
+    const Sequence use = last_git_use(state, history, step);
+    if (use != 0 && !step.is_moved && !is_ending(step.path) && !has_old_tag(step.path) &&
+        superseded.includes(use) && superseded.includes(std::max(use, history.current_at(step))) &&
         !is_discarded_by(options, state, step.path)) {
       uses.push_back({step.path, {}, head, false});
     }

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <map>
 #include <optional>
 #include <utility>
 
@@ -34,15 +35,30 @@ bool has_changed_checkout(const RunState& state) {
   return !recorded_edits(state, {}).kept.empty() || !left_refs(state, {}).empty();
 }
 
-/// Returns whether HEAD was moved after the last session, to a commit that a step had left behind.
-bool was_checkout_reset(const RunState& state, const RunOptions& options) {
-  if (options.purpose != Purpose::run || options.submission != 0) {
-    return false;
+/// Returns the Git work that the run's own checkout has lost since the last session. A commit that
+/// the run has never had is a fix, which may have amended, rebased or committed that work.
+std::vector<MissingWork> work_lost_by_reset(const RunState& state, const RunOptions& options,
+                                            const SecretVault& vault) {
+  std::map<std::string, LeftRef> left = left_refs(state, options.rerun);
+  if (options.purpose != Purpose::run || options.submission != 0 || left.empty()) {
+    return {};
   }
-  const LeftRef left = left_refs(state, options.rerun)["HEAD"];
-  const std::string head = left.former.empty() ? "" : read_git_head(options.root).commit;
+  const std::string head = read_git_head(options.root).commit;
   const GitState last = recorded_context(state).value_or(SessionContext()).git.value_or(GitState());
-  return !head.empty() && head != last.commit && std::ranges::count(left.former, head) > 0;
+  if (head.empty() || (head != last.commit && std::ranges::count(left["HEAD"].former, head) == 0)) {
+    return {};
+  }
+  std::vector<MissingWork> missing = missing_git_work(options.root, state, options.rerun, vault);
+  const auto is_of_last_session = [&state](const std::string& path) {
+    const StepState* step = state.find_step(path);
+    return step != nullptr && step->session == state.sessions;
+  };
+  // An operator may have accepted an older loss. Work without a command was replaced by a fix.
+  std::erase_if(missing, [&](const MissingWork& work) {
+    return head == last.commit && (!work.needs_decision() || work.command.empty() ||
+                                   std::ranges::none_of(work.steps, is_of_last_session));
+  });
+  return missing;
 }
 
 MissingWork deleted_files_work(const std::vector<MissingEdit>& files) {
@@ -97,9 +113,9 @@ void OutputCheck::load(SharedStore* shared, bool has_moved) {
     load_edits(shared);
   }
   if (!is_compared_) {
-    if (was_checkout_reset(state_, options_)) {
+    found_.missing = work_lost_by_reset(state_, options_, run_.parts.vault);
+    if (!found_.missing.empty()) {
       found_.origin = directory_text(state_, state_.last);
-      found_.missing = missing_git_work(options_.root, state_, options_.rerun, run_.parts.vault);
     }
     return;
   }

@@ -4,6 +4,8 @@
 #include <cstdint>
 #include <limits>
 #include <memory>
+#include <set>
+#include <string_view>
 #include <utility>
 
 #include "engine/base/path.h"
@@ -77,22 +79,36 @@ void WorkAccounting::refresh() {
 }
 
 /// A move of the project counts as an edit, because a name may be derived from an absolute path.
+/// Other checkouts are routine, so there it counts only for a name with a part of the old root.
 void WorkAccounting::add_earlier_work() {
   const bool is_edited = records::kAccountedEdits.find(state_).value_or(0) != edits_;
   Sequence edit = is_edited ? state_.edits.back() : 0;
+  std::set<std::string_view> old_parts;
   for (std::size_t index = 1; index < state_.directories.size(); ++index) {
-    if (state_.places[index].root != state_.places[index - 1].root &&
-        !state_.directories[index].empty() &&
+    if (state_.places[index].root == state_.places[index - 1].root) {
+      continue;
+    }
+    if (!state_.directories[index].empty() &&
         state_.directories[index] == state_.directories[index - 1]) {
       edit = std::max(edit, state_.starts[index]);
     }
+    for (const std::string_view part : path_segments(state_.places[index - 1].root)) {
+      if (!part.empty() &&
+          std::ranges::count(path_segments(state_.places.back().root), part) == 0) {
+        old_parts.insert(part);
+      }
+    }
   }
-  if (edit == 0) {
+  if (edit == 0 && old_parts.empty()) {
     return;
   }
   const InputHistory history(state_);
   for (const StepState& step : state_.steps) {
-    if (step.first_started < edit && is_recorded_work(state_, history, step)) {
+    const auto is_in_name = [&step](std::string_view part) {
+      return step.path.find(part) != std::string::npos;
+    };
+    if ((step.first_started < edit || std::ranges::any_of(old_parts, is_in_name)) &&
+        is_recorded_work(state_, history, step)) {
       add(step, step.path);
     }
   }

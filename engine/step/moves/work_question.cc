@@ -208,6 +208,13 @@ bool has_new_step_before_finished_one(const RunState& state, const ExpectedReque
   return false;
 }
 
+/// An evaluation gives a list that a call supplies its recorded items, so it lacks only an item
+/// that the recipe itself no longer has.
+bool was_deleted_by_edit(const Session& session, const StepState& item) {
+  return was_edited_between(session.state(), item.started, session.state().last + 1) &&
+         ExpectedRequests(session.look_ahead, {item.path}).find(item.path) == nullptr;
+}
+
 }  // namespace
 
 bool ask_about_missing_work(Session& session, const std::string& acting, const CallState* equal) {
@@ -229,7 +236,8 @@ void ask_about_work_at_end(Session& session) {
   for (;;) {
     MissingSteps missing = work.find("");
     for (const StepState* item : dropped_items(session.state(), session.view)) {
-      if (!has_work_status(session.state(), *item, records::kRemovedWork)) {
+      if (!has_work_status(session.state(), *item, records::kRemovedWork) &&
+          std::ranges::count(missing, item) == 0 && !was_deleted_by_edit(session, *item)) {
         missing.push_back(item);
       }
     }

@@ -219,8 +219,12 @@ std::map<std::string, std::vector<std::string>> outdated_tags(const RunState& st
 }
 
 void find_changed_inputs(Session& session, std::vector<OutdatedWork>& findings) {
-  for (const std::string& note : session.inputs.compare()) {
-    session.notice(note);
+  try {
+    for (const std::string& note : session.inputs.compare()) {
+      session.notice(note);
+    }
+  } catch (const Error& error) {
+    throw SessionStop(RunPhase::interrupted, error);
   }
   find_outdated_tags(session);
   record_input_answers(session);

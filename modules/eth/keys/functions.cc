@@ -6,6 +6,7 @@
 #include <filesystem>
 
 #include "engine/base/fs/file.h"
+#include "engine/base/secrets/secret.h"
 #include "modules/declaration.h"
 #include "modules/eth/keys/derivation.h"
 #include "modules/eth/keys/key_file.h"
@@ -53,12 +54,21 @@ dev_t device_of(std::filesystem::path path) {
   return status.st_dev;
 }
 
-/// A job saves only the files in its project. Another file system is a volume that the cluster's
-/// `patch` mounts.
+/// A job saves only the files in its project, and records no name that contains a secret. Another
+/// file system is a volume that the cluster's `patch` mounts.
 void reject_unsaved_key(const Host& host, const std::filesystem::path& path) {
   const std::filesystem::path file = (host.root / path).lexically_normal();
-  if (host.workspace == JobWorkspace::none || lies_below(file, host.root) ||
-      lies_below(file, host.run_folder)) {
+  if (host.workspace == JobWorkspace::none || lies_below(file, host.run_folder)) {
+    return;
+  }
+  if (lies_below(file, host.root)) {
+    if (host.secrets != nullptr &&
+        host.secrets->is_masked_in(file.lexically_relative(host.root).string())) {
+      refuse(Code::workspace_ephemeral,
+             "the only copy of the new key would be lost with the job, because its path contains "
+             "a secret",
+             "use a path without the secret, so that the key is saved with the run");
+    }
     return;
   }
   const dev_t device = device_of(file);

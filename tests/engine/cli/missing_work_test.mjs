@@ -7,6 +7,7 @@ import { CHECK, EditedProject, inside, loop, step } from './edited_project.mjs';
 
 const [A, B, LAST] = [step('a'), step('b'), step('last')];
 const PEOPLE = `each('pay', { { id = 17, name = 'first' }, { id = 23, name = 'second' } }, { key = 'id' }, function(p) act(p.name) end)`;
+const PARTLY_DONE = `function(item) sh { 'echo ' .. item .. ' >>ledger', idempotent = true } check() end`;
 
 async function edited(t, before, after, options) {
   const project = await EditedProject.failed(t, before, options);
@@ -242,6 +243,15 @@ describe('one printed command gets past', { concurrency: 2 }, () => {
     assert.equal(project.ledger(), 'a b');
   });
 
+  test('a failed item that has left the list of a read, after an edit', async (t) => {
+    const steps = [`step('p', { on_replay = 'repeat' }, function()
+      each('l', sh({ 'test -e ready || echo a; echo b', reads = true, decode = 'lines' }).value, ${PARTLY_DONE}) end)`];
+    const project = await edited(t, steps, [...steps, LAST]);
+    assert.match(await project.resume(12), /RB1208.*"p\/l\/a" \(did not finish\)/);
+    await project.follow(0, '--removed');
+    assert.equal(project.ledger(), 'a b last');
+  });
+
   test('the --once-for value of a recipe that has moved', async (t) => {
     const project = new EditedProject(t);
     project.recipe([A], 'other.lua');
@@ -255,11 +265,27 @@ describe('one printed command gets past', { concurrency: 2 }, () => {
   });
 });
 
-test('a step that is named after an absolute path does not run again after the project has moved', async (t) => {
+for (const command of ['mv', 'cp -a']) {
+  test(`a step that is named after an absolute path does not run again after ${command}`, async (t) => {
+    const project = new EditedProject(t);
+    project.recipe([`local p = recipe { params = { file = param.path { default = 'r.lua' } } }`,
+      `step((p.file:gsub('/', '-')), function() sh 'echo a >>../ledger' end)`, CHECK], 'old/r.lua');
+    await project.exits(1, 'cd old; runbook run r.lua');
+    assert.match(await project.exits(12, `${command} old new; cd new; touch ready; runbook resume`), /RB1208/);
+    assert.equal(project.ledger(), 'a');
+  });
+}
+
+test('a copy of the project asks nothing about other work that setup has turned off', async (t) => {
   const project = new EditedProject(t);
-  project.recipe([`local p = recipe { params = { file = param.path { default = 'r.lua' } } }`,
-    `step((p.file:gsub('/', '-')), function() sh 'echo a >>../ledger' end)`, CHECK], 'old/r.lua');
+  project.recipe([`if not setup(function() return require('fs').exists 'ready' end) then ${A} end`, CHECK, LAST], 'old/r.lua');
   await project.exits(1, 'cd old; runbook run r.lua');
-  assert.match(await project.exits(12, 'mv old new; cd new; touch ready; runbook resume'), /RB1208/);
-  assert.equal(project.ledger(), 'a');
+  await project.exits(0, 'cp -a old new; cd new; touch ready; runbook resume');
+});
+
+test('a failed item that an edit deletes from its list needs no answer', async (t) => {
+  const hosts = (items) => `each('l', { ${items} }, ${PARTLY_DONE})`;
+  const project = await edited(t, [hosts("'a', 'b'")], [hosts("'b'")]);
+  await project.resume(0);
+  assert.equal(project.ledger(), 'a b');
 });

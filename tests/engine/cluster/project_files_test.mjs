@@ -71,6 +71,19 @@ describe('project files on a cluster', () => {
     await expectExit(team.job(stdout.trim(), 1)(), 0);
   });
 
+  test('the ignored .env of a module, and a Terraform variable of the shell, are rejected', async (t) => {
+    const alice = await cluster.team(t).checkout(`${TERRAFORM} local function up() return require 'compose' end`,
+      { files: { 'c/compose.yaml': '', ...ignored(['c/.env']) } });
+    assert.match(unwrapped(await expectExit(alice.runbook(...SUBMIT), 2, /RB3702/)), /not have c\/\.env, which compose loads/);
+    configure(alice, { exclude: ['c/.env'] });
+    alice.env.TF_VAR_size = 'private';
+    const output = unwrapped(await expectExit(alice.runbook(...SUBMIT), 2, /RB3702/));
+    assert.match(output, /unset TF_VAR_size/);
+    assert.doesNotMatch(output, /private/);
+    delete alice.env.TF_VAR_size;
+    assert.doesNotMatch((await expectExit(alice.runbook(...SUBMIT), 0)).output, /warning/);
+  });
+
   test('the ignored file of a parameter is rejected until include or exclude names it', async (t) => {
     const team = cluster.team(t);
     const parameters = ['input', 'report', 'new'].map((name) => `${name} = param.path { default = '${name}.csv' }`);
@@ -106,7 +119,7 @@ describe('project files on a cluster', () => {
     configure(alice, { env: { TF_VAR_zone: 'a' } });
     const { output } = await resume('--update');
     assert.match(output, /warning: .*TF_VAR_size.*warning: the job does not get terraform\.tfvars/s);
-    assert.doesNotMatch(output, /private|variable TF_VAR_zone/);
+    assert.doesNotMatch(output, /private|get [^\n]*TF_VAR_zone/);
     await expectExit(alice.runbook('resume', run, '--here'), 10);
     await expectExit(alice.runbook('resume', run, '--on', 'prod', '--detach'), 2, /RB3702/);
   });
@@ -320,6 +333,13 @@ describe('project files on a cluster', () => {
     const { team, job } = await submitted(t, "step('key', function() require('eth').random_key { path = '../outside.key' } end)");
     assert.match(unwrapped(await job(2, /RB3705/)), /only copy of the new key would be lost.*outside\.key/);
     assert.equal(await team.node.sh('find . -name outside.key'), '');
+  });
+
+  test('a job generates no key whose path contains a secret', async (t) => {
+    const { team, job } = await submitted(t, `local name = secret('name', { file = 'name' })
+      step('key', function() require('eth').random_key { path = name .. '.key' } end)`, { files: { name: 'private-name' } });
+    assert.match(unwrapped(await job(2, /RB3705/)), /its path contains a secret/);
+    assert.equal(await team.node.sh('find . -name private-name.key'), '');
   });
 
   test('a key stays protected when it is copied in a later job', async (t) => {

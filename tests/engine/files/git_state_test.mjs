@@ -101,6 +101,36 @@ test("a reset of the run's own checkout that drops its commit stops the resume",
   }
 });
 
+for (const [name, before, reset, lost] of [
+  ['staged changes', 'echo 2 >>app.yaml; git add app.yaml', 'git reset -q', /lacks the run's staged changes of app\.yaml/],
+  ['branch', 'git switch -qc bump', 'git switch -q main', /lacks the run's switch to the branch bump/],
+]) {
+  test(`the run's own checkout has lost its ${name}`, async (t) => {
+    for (const isAccepted of [false, true]) {
+      const ci = await gated(t, before, '{ git branch --show-current; git diff --cached --name-only; } | xargs >$DONE');
+      await ci.sh(`cd work; ${reset}`);
+      const output = await ci.here(12, ...APPROVE);
+      assert.match(output, lost);
+      if (isAccepted) await ci.here(10, 'resume', '--accept-files');
+      await (isAccepted ? ci.here(0, ...APPROVE) : type(ci, output, FIRST_ANSWER));
+      assert.equal(ci.done()[0] === 'main', isAccepted);
+    }
+  });
+}
+
+for (const [name, before, fix] of [
+  ['nothing', 'git switch -qc bump; echo 2 >>app.yaml; git add app.yaml', ':'],
+  ['an amended commit', COMMIT, 'git commit -q --amend --allow-empty -m fix'],
+  ['a commit of the staged changes', 'echo 2 >>app.yaml; git add app.yaml', 'git commit -qm fix'],
+]) {
+  test(`${name} is no reset of the run's own checkout`, async (t) => {
+    const ci = await gated(t, before, ':');
+    await ci.sh(`cd work; ${fix}`);
+    await ci.here(10, 'resume', '--reuse', 'prepare');
+    await ci.here(0, ...APPROVE);
+  });
+}
+
 test("a checkout without the last session's uncommitted fix stops the resume", async (t) => {
   const ci = await gated(t, ':', 'cat app.yaml >>$DONE');
   ci.write('work/app.yaml', 'shop:2\n');

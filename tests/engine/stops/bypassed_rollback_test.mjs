@@ -67,6 +67,19 @@ test('--rerun of a step that was killed in a rollback asks, and both printed res
   }
 });
 
+for (const [step, code, expected] of [['check', 11, ['v2', 'v1']], ['deploy', 0, ['v2', 'v1', 'v2']]]) {
+  test(`--from ${step} after a kill in a rollback exits with ${code}`, async (t) => {
+    const project = new StopProject(t);
+    const killed = `process.sh { 'echo v1 >>effects; kill -9 $PPID', idempotent = true }`;
+    project.recipe(`${DEPLOY}\nstep('check', function() if not pcall(verify) then ${killed} fail 'unhealthy' end end)`);
+    await project.exits(null, 'run', 'r.lua');
+    project.write('online', '');
+    const output = await project.exits(code, 'resume', '--from', step, '--yes');
+    assert.deepEqual(project.lines('effects'), expected);
+    if (code !== 0) await project.exits(0, ...output.match(/runbook (resume \S+ --reuse .*)/)[1].split(' '));
+  });
+}
+
 for (const [name, body, flags] of [
   ['without a failure', `fs.exists 'log' if not fs.exists 'online' then ${KILLED} end`, []],
   ['together with the change', `if not pcall(verify) then ${KILLED} end`, ['--rerun', 'deploy']],

@@ -41,3 +41,16 @@ for (const [name, steps, version, flags] of [
     await (await failed(t, steps, version)).exits(0, 'resume', '--rerun', 'build', ...flags);
   });
 }
+
+for (const [version, code] of [['2', 11], ['1', 0]]) {
+  test(`the files are also compared if no step remains: version ${version}`, async (t) => {
+    const project = new StopProject(t);
+    project.env.VERSION = '1';
+    project.recipe([BUILD, IMAGE].join('\n'));
+    await project.exits(0, 'run', 'r.lua');
+    project.env.VERSION = version;
+    const output = await project.exits(code, 'resume', '@last', '--rerun', 'build');
+    if (code !== 0) await project.exits(0, ...output.match(/runbook (resume \S+ --(from|rerun) image.*)/)[1].split(' '));
+    assert.equal(project.read('image'), `${version}\n`);
+  });
+}

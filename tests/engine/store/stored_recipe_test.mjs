@@ -105,6 +105,24 @@ for (const flags of ['', '--accept-changes']) {
   });
 }
 
+test('a cancel stops if a resume has stored a recipe that fails before the recorded steps', async (t) => {
+  const project = await unfinishedRun(t, RECIPE);
+  edit(project, `${LOCK} error 'mistake' ${TUNNEL} gate 'go'`);
+  await project.exits(1, 'runbook resume');
+  assert.match(await cancel(project, 12, ''), /RB1228/);
+  edit(project, RECIPE);
+  await cancel(project, 0, '--accept-changes');
+  assert.deepEqual(project.lines('effects'), ['lock', 'open', 'close', 'unlock']);
+});
+
+test('a cancel ends a run that has dropped a step, and then failed after its last one', async (t) => {
+  const project = await unfinishedRun(t, `act 'old' ${LOCK} error 'mistake'`, 1);
+  edit(project, `${LOCK} error 'mistake'`);
+  await project.exits(1, 'runbook resume');
+  await cancel(project, 0, '');
+  assert.deepEqual(project.lines('effects'), ['old', 'lock', 'unlock']);
+});
+
 test('a cancel and an undo do not wait for their own command in setup', async (t) => {
   const setup = "setup(function() return require('process').run { 'true', reads = true }.code end)";
   const project = await unfinishedRun(t, `${setup} step('add', { undo = function() effect 'remove' end }, function() effect 'add' end) ${LOCK} gate 'go'`);

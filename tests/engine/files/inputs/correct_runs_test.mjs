@@ -5,6 +5,7 @@ import { describe, test } from 'node:test';
 import { TerminalRun } from '../../../support/terminal_run.mjs';
 import { serve } from '../../web/server.mjs';
 import { checkout, COMMIT, corrected } from './checkout.mjs';
+import { advice } from './project.mjs';
 
 const FIX = `printf new >conf; git add conf; ${COMMIT} -m fix`;
 const reading = (script) => `step('changes', function() return process.sh({ [[${script}]], reads = true }).text end)`;
@@ -45,6 +46,18 @@ describe('a kept step that has run git stops the resume, and the first command r
     });
   }
 });
+
+for (const answer of ['--reuse', '--(rerun|from)']) {
+  test(`a finished call of the failed step has run git, and ${answer} answers`, async (t) => {
+    const project = await corrected(t, "step('s', function() process.sh 'git log --format=%B >out' verify() end)", `${FIX}; rm online`);
+    const report = await project.exits(11, 'resume');
+    assert.match(report, /"s" ran git before HEAD moved/);
+    await project.follow(1, advice(report).find((line) => line.match(answer)));
+    project.write('online', '');
+    await project.exits(0, 'resume');
+    assert.equal(project.read('out').includes('fix'), answer !== '--reuse');
+  });
+}
 
 test('a fix that is applied at once, or taken back, leaves no warning', async (t) => {
   const applied = await corrected(t, CHANGELOG, FIX);

@@ -22,6 +22,9 @@ describe('an unattended resume stops, and its first command applies the edit', {
     'a nested field': [`local S = { db = { port = 8080 } }\n${put('S.db.port')}`, 'S.db.port'],
     'a library': [`local S = require 'settings'\n${put('S.port')}`, 'S.port', LIBRARY],
     'a library that the step requires': [put("require('settings').port"), 'settings.port', LIBRARY],
+    'a library that a tail call requires': [`local function load() return require 'settings' end\n${put('load().port')}`, 'settings.port', LIBRARY],
+    'a library with a computed name': [`local name = 'settings'\n${put('require(name).port')}`, 'a library', LIBRARY],
+    'a value of a step that depends on a read': [`local PORT = 8080\nif attach('conf').size > 0 then ${put('PORT')} end`, 'the recipe'],
     'a helper': [`local function port() return ({ a = 8080 }).a end\n${put('port()')}`, 'the function port'],
     'a recursive helper': [`local N = 8080 local function f(n) return n == 0 and N or f(n - 1) end\n${put('f(2)')}`, 'N'],
     "a helper's argument": [`local function task(port)\n${put('port')} end task(8080)`, 'port'],
@@ -194,6 +197,43 @@ test('an unreached step is compared by its own code, with a note', async (t) => 
 for (const [body, cause] of [['n = 1', /takes too long/], ["n = n + 1 pcall(step, 'n' .. n, log)", /more than 1000/]]) {
   test(`an endless evaluation ends: ${body}`, async (t) => {
     const project = await corrected(t, `local n = 0 while attach('conf').absent do ${body} end ${PORT}`, EDIT);
-    assert.match(await project.exits(0, 'resume'), cause);
+    assert.match(await project.exits(11, 'resume'), cause);
+  });
+}
+
+const COMPUTED = `local name = 'settings'\n${put('require(name).port')}`;
+const AFTER_READ = `step('outer', function() for _, name in ipairs(fs.glob 'conf') do
+  step(name, function() change 'printf 8080 >out' end)
+end step('verify', verify) end)`;
+
+for (const [name, steps, edit] of [
+  ['a comment in a library with a computed name', COMPUTED, 'echo " -- ports" >>lib/settings.lua'],
+  ['an appended step after a computed require', COMPUTED, `echo "step('last', function() end)" >>r.lua`],
+  ['another library than the literal name', `${put("require('settings').host")} local other = require 'other'`, 'echo "return 2" >lib/other.lua'],
+  ['a comment after a step that depends on a read', AFTER_READ, 'echo -- >>r.lua'],
+  ['an edit after such a step that only checks', AFTER_READ.replace("change 'printf 8080 >out'", "log '8080'"), EDIT],
+]) {
+  test(`nothing is asked for ${name}`, async (t) => {
+    await (await corrected(t, steps, edit, { conf: '', 'lib/other.lua': 'return 1', ...LIBRARY })).exits(0, 'resume');
+  });
+}
+
+for (const [name, steps, step] of [['a computed require', COMPUTED, 's'], ['a step that depends on a read', AFTER_READ, 'outer/conf']]) {
+  test(`after ${name}, --reuse holds until the next edit`, async (t) => {
+    const project = await corrected(t, steps, `${EDIT}; rm online`, { conf: '', ...LIBRARY });
+    await project.follow(1, advice(await project.exits(11, 'resume')).find((line) => line.includes(`--reuse ${step}`)));
+    await project.exits(1, 'resume');
+    await project.sh("sed -i s/8081/8082/ r.lua lib/*");
+    await project.exits(11, 'resume');
+  });
+}
+
+for (const [port, code] of [[8080, 0], [8081, 11]]) {
+  test(`a step that has moved out of another is compared: ${port}`, async (t) => {
+    const project = await corrected(t, `local PORT = 8080\nstep('outer', function()\n${put('PORT')}\nend)`,
+      `sed -i "/^step('outer'/d; /^end)/d; s/8080/${port}/" r.lua`);
+    const output = await project.exits(code, 'resume', '--same', 's=outer/s', '--accept-new');
+    assert.equal(/PORT has changed since "s" used it/.test(output), code === 11, output);
+    assert.doesNotMatch(output, /could not compare/);
   });
 }

@@ -121,3 +121,15 @@ test('another item does not count as inserted before a finished call', async (t)
     ${disabled('log(1)')}`;
   assert.doesNotMatch(await (await corrected(t, steps, EDIT)).exits(0, 'resume'), FINDING);
 });
+
+for (const [name, steps, files, flags = []] of [
+  ['through a library', `run_recipe 'child.lua' ${PACK}`,
+    { ...child("step('a', function() end) require('more')()"), 'lib/more.lua': `local process = require 'process' return function() ${disabled(NEW)} end` }],
+  ['that the resume reaches after it has acted', `step('first', function() change ':' end) run_recipe 'child.lua' ${PACK}`,
+    child(disabled(NEW)), ['--rerun', 'first']],
+]) {
+  test(`a step at the end of a called recipe ${name} stops the resume`, async (t) => {
+    const project = await corrected(t, steps, "sed -i 's/if false/if true/' $(find . -name '*.lua')", files);
+    assert.match(await project.exits(11, 'resume', ...flags), /has "child\/new" before "pack"/);
+  });
+}

@@ -84,13 +84,14 @@ test('a killed cancel runs each finally once', async (t) => {
 for (const name of ['null_setup', 'null_field']) {
   test(`${name}: the run keeps the branch that data.null has selected, but a new run reads nil`, async (t) => {
     const project = await restore(t, name);
-    if (name === 'null_field') {
-      await project.exits(3, 'resume');
-      project.write('project/r.lua', project.read('project/r.lua').replace(/data\.null.*/, '$& -- runbook: ignore'));
-    }
-    await project.exits(10, 'resume', ...name === 'null_field' ? ['--accept-changes'] : []);
+    await project.exits(0, 'resume', '--dry-run');
+    await project.exits(10, 'resume');
     await project.exits(0, ...RESUME);
     await assertEnd(project, 'ok', ['create']);
+    if (name === 'null_field') {
+      await project.exits(3, 'run', 'r.lua');
+      project.write('project/r.lua', project.read('project/r.lua').replace(/data\.null.*/, '$& -- runbook: ignore'));
+    }
     await project.exits(0, 'run', 'r.lua', '--approve', 'go');
     await assertEnd(project, 'ok', ['create', 'update']);
   });
@@ -197,7 +198,14 @@ for (const [name, correction] of Object.entries(CORRECTIONS)) {
       assert.deepEqual(effects(project), CREATED, output);
       await inProject(project, correction);
       project.output = output;
-      await (state === 'ok' ? project.exits(0, 'resume', '--accept-changes') : project.follow(0, '--accept-changes', ...command.slice(2)));
+      if (state !== 'ok') {
+        await project.follow(0, '--accept-changes', ...command.slice(2));
+      } else if (name === 'removed_inputs') {
+        await project.exits(0, 'resume', '--accept-changes');
+      } else { // the old library fails in this version, so nothing shows what the edit has changed
+        await project.exits(11, 'resume', '--accept-changes');
+        await project.follow(0, '--reuse');
+      }
       await assertEnd(project, state, [...CREATED, ...expected]);
     });
   }
