@@ -28,6 +28,7 @@ void OldRunRules::add_session(Sequence start, const Json& options) {
   const int first_edition = number(kFirstEditionOption, edition);
   uses_context_namespace |= revision < 2;
   shows_mentioned_null |= revision < 3;
+  lacks_command_mark |= revision < 3;
   ignores_terraform_data_dir |= first_edition < 2;
   setup_returns_null |= first_edition < 3;
   undoes_latest_only |= first_edition < 4 && options.contains("undo");

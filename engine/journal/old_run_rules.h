@@ -27,6 +27,8 @@ struct OldRunRules {
   bool setup_returns_null = false;
   /// Null fields read as data.null if the recipe's text mentions it.
   bool shows_mentioned_null = false;
+  /// The run may have executed commands without recording that.
+  bool lacks_command_mark = false;
   /// An undo has begun in which "undo/STEP" reverts the step's latest result, not its first.
   bool undoes_latest_only = false;
 

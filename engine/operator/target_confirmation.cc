@@ -109,7 +109,7 @@ Task<void> TargetConfirmation::report(const Scope& scope, lua::IgnoredSetting se
     co_return;
   }
   Session& session = dialog_.parts.session;
-  if (!setting.needs_confirmation || session.dry_run != nullptr) {
+  if (session.dry_run != nullptr) {
     co_await session.journal.durable();  // earlier events are printed first
     if (reported_.insert(setting.message).second) {
       session.warn("unfollowed_setting", ForeignText{setting.message + "; " + setting.hint});

@@ -354,7 +354,9 @@ Module process_module() {
            .effect = Effect::once,
            .effect_of = effect_by_options,
            .summary = "Runs a bash script in strict mode: it stops at the first failed command "
-                      "(including in a pipeline) or unset variable. For background processes and "
+                      "(including in a pipeline) or unset variable. As in Bash, a failure inside "
+                      "$(…) counts only if it is the last command there, and the result is only "
+                      "assigned to a variable. For background processes and "
                       "recovery after an interruption, see process.run.",
            .options = command_options(
                positional({"script", Type::string, Required::yes,

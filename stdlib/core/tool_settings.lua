@@ -70,7 +70,7 @@ function Call:compare(source, option, selected, used, hint)
   end
   host.report_setting(
     ('%s: %s selects the %s "%s", but runbook uses %s'):format(self.tool, source, option, selected, shown),
-    hint or ('set the %s option in the recipe'):format(option), true)
+    hint or ('set the %s option in the recipe'):format(option))
 end
 
 --- Compares a variable with the default of an option, if the recipe omits that option.
@@ -88,7 +88,7 @@ end
 --- @param hint string
 function Call:ignores(variable, hint)
   if self:inherited(variable) then
-    host.report_setting(('%s: runbook ignores %s'):format(self.tool, variable), hint, true)
+    host.report_setting(('%s: runbook ignores %s'):format(self.tool, variable), hint)
   end
 end
 

@@ -157,6 +157,7 @@ test('binary files pass through every kind of command, and reach neither log nor
   const lines = calls.map((call, index) => `assert(${call}, stdin_file = 'in', stdout_file = 'out${index}' }.stdout_state == 'redirected', '${index}')`);
   const project = create(t, inStep(lines.join('\n')));
   for (const name of ['kubectl', 'helm', 'git', 'nix', 'minikube', 'docker', 'aws']) project.install(name, 'cat');
+  project.install('kubectl', `cat; case " $* " in *' exec '*) echo command terminated with exit code 0 >&2 ;; esac`);
   await run(project);
   for (const index of calls.keys()) assertCopied(project, `out${index}`);
   assert.equal(mode(project, 'out0'), 0o600);

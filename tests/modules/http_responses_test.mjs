@@ -116,7 +116,7 @@ for (const [code, message] of [[4, 'not processed in 2s'], [5, 'not processed: a
   });
 }
 
-test('a request asks for an uncompressed body, and warns of compressed JSON', async (t) => {
+test('a request asks for an uncompressed body, and decompresses JSON', async (t) => {
   const project = new DownloadProject(t);
   const url = await project.listen((request, response) => {
     const compresses = request.url === '/always' || request.headers['accept-encoding'] !== 'identity';
@@ -129,6 +129,6 @@ test('a request asks for an uncompressed body, and warns of compressed JSON', as
   };
   assert.doesNotMatch(await run(0, 'assert(http.get(url).value.a == 1)'), /warning/);
   assert.doesNotMatch(await run(0, `assert(http.get { url, headers = { ['accept-encoding'] = 'gzip' }, decode = 'text' }.base64)`), /warning/);
-  assert.match(await run(0, `http.get(url .. '/always')`), /warning: .*Content-Encoding: gzip/);
-  assert.match(await run(1, `http.get { url .. '/always', decode = 'json' }`), /Content-Encoding: gzip/);
+  assert.doesNotMatch(await run(0, `assert(http.get(url .. '/always').value.a == 1)`), /warning/);
+  await run(0, `assert(http.get { url .. '/always', decode = 'json' }.value.a == 1)`);
 });

@@ -127,7 +127,7 @@ prove_terraform() {
     offline build/tests/modules/terraform/test_modules_terraform '[.terraform]' && plans terraform &&
     offline node --test tests/modules/terraform/checkouts_test.mjs tests/modules/terraform/copied_project_test.mjs \
       tests/modules/terraform/interrupted_apply_test.mjs tests/modules/terraform/warnings_test.mjs \
-      tests/modules/terraform/corrections_test.mjs tests/modules/terraform/empty_plan_test.mjs
+      tests/modules/terraform/corrections_test.mjs tests/modules/terraform/empty_plan_test.mjs tests/modules/terraform/inputs_test.mjs
 }
 prove_deployment_kills() { node tests/modules/eth/deployment_kills_test.mjs; }
 prove_safe() { node --test tests/modules/safe/versions_test.mjs tests/modules/safe/proposals_test.mjs; }
@@ -140,7 +140,7 @@ prove_geth() { offline build/tests/modules/test_chains '[.geth]' && offline node
 prove_packages() { sh tests/real/packages.sh deb tarball glibc container; }
 prove_docker_build() { node --test tests/engine/packages/docker_build_test.mjs; }
 prove_stalled_lock() { node --test tests/engine/store/stalled_lock_test.mjs; }
-prove_docker() { program modules/docker/test_modules_docker '[.docker]' && node --test tests/modules/docker/plan_test.mjs; }
+prove_docker() { program modules/docker/test_modules_docker '[.docker]' && node --test tests/modules/docker/plan_test.mjs tests/modules/docker/mounts_test.mjs; }
 prove_docker_current() {
   RUNBOOK_TEST_DOCKER=current program modules/docker/test_modules_docker -# \
     '[#interruption_test],logins override*,A missing compose*,What goes wrong with containers*'
@@ -188,7 +188,8 @@ prove_ansible() { offline node tests/modules/ssh/ansible_test.mjs; }
 prove_systemd() { node --test tests/modules/systemd/real_test.mjs; }
 prove_ssh() {
   program modules/ssh/test_modules_ssh '[.ssh]' && program modules/systemd/test_modules_systemd '[.systemd]' &&
-    node --test tests/modules/ssh/plan_test.mjs tests/modules/ssh/new_login_test.mjs tests/modules/systemd/plan_test.mjs
+    node --test tests/modules/ssh/plan_test.mjs tests/modules/ssh/new_login_test.mjs tests/modules/systemd/plan_test.mjs \
+      tests/modules/ssh/results_test.mjs tests/conformance/secret_leaks_test.mjs
 }
 
 # alone COMMAND…: with processes and a network of its own, where only this machine answers and the usual ports are free.
@@ -243,7 +244,8 @@ prove_upgrade_payments() {
 }
 prove_upgrade_calls() { offline node tests/conformance/released_calls_test.mjs; }
 prove_upgrade_root() {
-  node tests/engine/store/released/outer_root_test.mjs && node tests/engine/recipe/project_root_test.mjs --released
+  node tests/engine/store/released/outer_root_test.mjs && node tests/engine/recipe/project_root_test.mjs --released &&
+    node tests/engine/store/released/installed_recipe_test.mjs
 }
 prove_upgrade_coophive() {
   node --test tests/recipes/coophive/upgrade_test.mjs &&
@@ -297,7 +299,7 @@ prove_nomad_oldest() {
     "A job is deployed*,A change that*,A plan reports*,A system job with*,Nomad's API and*"
 }
 prove_nix() { program modules/nix/test_modules_nix '[.nix]' && plans nix; }
-prove_sops() { offline build/tests/modules/sops/test_modules_sops '[.sops]' && plans sops; }
+prove_sops() { offline build/tests/modules/sops/test_modules_sops '[.sops]' && plans sops && offline node --test tests/modules/sops/plaintext_test.mjs; }
 prove_vault() { offline env RUNBOOK_TEST_VAULT=real build/tests/modules/vault/test_modules_vault '[vault],[.aws]' && plans vault; }
 prove_consul() { offline env RUNBOOK_TEST_CONSUL=real build/tests/modules/consul/test_modules_consul && plans consul; }
 prove_helm() { some_cases modules/helm/test_modules_helm '[.releases]' && plans kubectl && offline node --test tests/modules/kubectl/diff_test.mjs; }
@@ -305,7 +307,7 @@ prove_helm_rollouts() { offline node tests/modules/helm/rollout_test.mjs; }
 prove_helm_warnings() { offline node tests/modules/helm/warnings_test.mjs; }
 prove_kubectl_watch() { offline node tests/modules/kubectl/watch_test.mjs && offline node tests/modules/kubectl/workload_reads_test.mjs; }
 prove_kubectl_migration() { offline node tests/modules/kubectl/field_migration_test.mjs; }
-prove_second_deployments() { offline node tests/modules/kubectl/second_deployment_test.mjs; }
+prove_second_deployments() { offline node tests/modules/kubectl/second_deployment_test.mjs && offline node tests/modules/kubectl/ignored_changes_test.mjs; }
 prove_crib_on_geth() { offline build/tests/recipes/crib/test_crib '[.geth]'; }
 prove_crib_pods() { node --test tests/recipes/crib/pods_test.mjs; }
 prove_crib_in_kubernetes() { program recipes/crib/test_crib '[.kubernetes]'; }

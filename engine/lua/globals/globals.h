@@ -45,7 +45,6 @@ struct Target {
 /// A setting that a tool would follow, but that its module does not, such as TF_WORKSPACE.
 struct IgnoredSetting {
   std::string message, hint;
-  bool needs_confirmation = false;
 };
 
 /// The arguments of run_recipe().

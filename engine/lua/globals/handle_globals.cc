@@ -87,11 +87,10 @@ int host_tool_file(Globals& globals, lua_State* L) {
   });
 }
 
-// report_setting(message, hint, needs_confirmation)
+// report_setting(message, hint)
 int host_report_setting(Globals& globals, lua_State* L) {
   const IgnoredSetting setting{.message = one_line(luaL_checkstring(L, 1), 1000),
-                               .hint = luaL_checkstring(L, 2),
-                               .needs_confirmation = lua_toboolean(L, 3) != 0};
+                               .hint = luaL_checkstring(L, 2)};
   return globals.scheduler.await(L, [&globals, setting](Scope& scope) -> Task<Scheduler::Push> {
     co_await globals.hooks.report_setting(scope, setting);
     co_return Scheduler::Push{};

@@ -130,7 +130,7 @@ class JournalDeploymentLog final : public DeploymentLog {
   }
 
   bool has_run_commands() const override {
-    return kCommandMark.exists(session_.state()) || session_.state().old_rules.shows_mentioned_null;
+    return kCommandMark.exists(session_.state()) || session_.state().old_rules.lacks_command_mark;
   }
 
  private:

@@ -71,7 +71,7 @@ async function rolledBackUpgrade(project) {
     body: `h:upgrade { 'app', './chart', values = { size = 'large' } }`,
     direct: 'helm upgrade app ./chart --set size=large',
     session: `"$@" & await test -e upgraded; kill -9 $!; wait $! || :; touch killed; helm rollback app
-      exits 11 "$1" resume >/dev/null; printed 'has since rolled back app.*${OFFERS_REPEAT}'
+      exits 11 "$1" resume >/dev/null; printed 'has since created revision 3 (Rollback to 1).*${OFFERS_REPEAT}'
       "$1" mark @last s not-done --reason checked; "$1" resume`,
     state: 'kubectl get configmap/app -o jsonpath={.data}',
   });

@@ -257,7 +257,14 @@ TEST_CASE("The environment does not change who can decrypt a new file", "[.sops]
   environment["SOPS_HUAWEICLOUD_KMS_IDS"] = "not-a-key";
   CHECK(
       project.run(step_of("sops.encrypt('web.json', { a = password }) and 1"), environment).exit ==
-      0);
+      12);
+  CHECK_FALSE(std::filesystem::exists(project.folder.path() / "web.json"));
+  CHECK(
+      project
+          .run(step_of("sops.encrypt('web.json', { a = password }, { env = { SOPS_CONFIG = false, "
+                       "SOPS_HUAWEICLOUD_KMS_IDS = false } }) and 1"),
+               environment)
+          .exit == 0);
   CHECK_THAT(project.opened("web.json"), ContainsSubstring("hunter2"));
   CHECK_THAT(project.run(step_of("sops.encrypt('list.json', { 1, 2 })")).err,
              ContainsSubstring("cannot be a list"));
