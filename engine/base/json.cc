@@ -6,12 +6,12 @@
 #include <vector>
 
 #include "engine/base/error.h"
-#include "engine/base/formats/verbatim_scalar.h"
 #include "engine/base/fs/text_file.h"
 #include "engine/base/json_exchange.h"
 #include "engine/base/parse_budget.h"
 #include "engine/base/text/utf8.h"
 #include "engine/base/text/valid_text.h"
+#include "engine/base/verbatim_scalar.h"
 
 namespace runbook {
 

@@ -5,7 +5,7 @@
 #include <cstdint>
 
 #include "engine/base/error.h"
-#include "engine/base/formats/verbatim_scalar.h"
+#include "engine/base/verbatim_scalar.h"
 #include "engine/lua/bigint.h"
 #include "engine/lua/named_list.h"
 #include "engine/lua/nulls.h"

@@ -5,7 +5,7 @@
 
 #include <lua.hpp>
 
-#include "engine/base/formats/verbatim_scalar.h"
+#include "engine/base/verbatim_scalar.h"
 #include "engine/lua/markers.h"
 #include "engine/lua/registry.h"
 #include "engine/lua/values.h"

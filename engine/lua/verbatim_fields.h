@@ -1,6 +1,6 @@
 #pragma once
 // Remembers which strings of a decoded table were written without quotes, so that `encode` can
-// write them back unchanged (engine/base/formats/verbatim_scalar.h). A copy of the table has no
+// write them back unchanged (engine/base/verbatim_scalar.h). A copy of the table has no
 // such record. Internal to engine/lua.
 
 #include "engine/base/json.h"

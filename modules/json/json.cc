@@ -5,8 +5,8 @@
 #include <boost/algorithm/string/erase.hpp>
 
 #include "engine/base/formats/text_edit.h"
-#include "engine/base/formats/verbatim_scalar.h"
 #include "engine/base/id.h"
+#include "engine/base/verbatim_scalar.h"
 #include "modules/declaration.h"
 #include "modules/modules.h"
 

@@ -127,6 +127,7 @@ end
 --- Decrypts a file. Its strings become secrets of the run, except for the fields listed in the `plain` option. Secrets
 --- can be compared with each other using ==.
 --- Effect: read
+--- Input: file
 --- Errors: RB0612 · RB0611 · RB0613 · RB0306 no such key, or several YAML documents
 --- @param file path file encrypted by sops
 --- @param options? sops.decrypt.Options

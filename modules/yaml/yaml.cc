@@ -1,8 +1,8 @@
 // YAML text and values.
 
 #include "engine/base/formats/text_edit.h"
-#include "engine/base/formats/verbatim_scalar.h"
 #include "engine/base/formats/yaml_writer.h"
+#include "engine/base/verbatim_scalar.h"
 #include "modules/declaration.h"
 #include "modules/modules.h"
 

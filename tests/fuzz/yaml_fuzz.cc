@@ -2,9 +2,9 @@
 #include <string>
 
 #include "engine/base/error.h"
-#include "engine/base/formats/verbatim_scalar.h"
 #include "engine/base/formats/yaml_reader.h"
 #include "engine/base/formats/yaml_writer.h"
+#include "engine/base/verbatim_scalar.h"
 #include "tests/fuzz/target.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const unsigned char* data, std::size_t size) {

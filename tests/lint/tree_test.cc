@@ -144,7 +144,9 @@ TEST_CASE("Each folder says what it is for", "[lint]") {
 
 TEST_CASE("Time and randomness come through the clock and id.h", "[lint]") {
   std::vector<std::string> complaints;
-  const std::set<std::string> allowed = {"engine/base/clock.cc", "engine/base/id.cc"};
+  // read_watch.cc compares file times, which the kernel takes from its coarse clock.
+  const std::set<std::string> allowed = {"engine/base/clock.cc", "engine/base/id.cc",
+                                         "engine/files/inputs/read_watch.cc"};
   for (const File& file : all_files()) {
     const bool host = file.path.starts_with("engine/") || file.path.starts_with("modules/");
     if (!host || !is_cpp(file) || allowed.contains(file.path)) {

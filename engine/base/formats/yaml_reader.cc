@@ -15,7 +15,6 @@
 #include <yaml-cpp/parser.h>
 
 #include "engine/base/error.h"
-#include "engine/base/formats/verbatim_scalar.h"
 #include "engine/base/formats/yaml_input.h"
 #include "engine/base/formats/yaml_question_marks.h"
 #include "engine/base/formats/yaml_quote.h"
@@ -23,6 +22,7 @@
 #include "engine/base/fs/text_file.h"
 #include "engine/base/input_size.h"
 #include "engine/base/parse_budget.h"
+#include "engine/base/verbatim_scalar.h"
 
 namespace runbook {
 

@@ -7,8 +7,8 @@
 #include <array>
 
 #include "engine/base/error.h"
-#include "engine/base/formats/verbatim_scalar.h"
 #include "engine/base/text/utf8.h"
+#include "engine/base/verbatim_scalar.h"
 
 namespace runbook {
 

@@ -3,11 +3,13 @@
 #include <filesystem>
 #include <optional>
 #include <string>
+#include <system_error>
 #include <utility>
 
 #include "engine/base/fs/change_stamp.h"
 #include "engine/files/file_state.h"
 #include "engine/files/inputs/file_comparison.h"
+#include "engine/io/process/git_query.h"
 #include "engine/journal/locations/left_files.h"
 #include "engine/journal/records/file_changes.h"
 #include "engine/journal/records/kinds.h"
@@ -64,6 +66,28 @@ class BaselineEstimate {
     }
   }
 
+  /// Adds a committed link that has been replaced since the session. It may now lead to a file that
+  /// no step has read, so only Git knows what was read through it.
+  void add_replaced_link(const std::string& name, const std::string& version,
+                         Baseline& baseline) const {
+    const struct stat status = used_file_status(used_.root(), name);
+    if (!S_ISLNK(status.st_mode) || baseline.files.contains(name) ||
+        change_time(status) / kNanosecondsPerMillisecond <= remains_.idle.tracked) {
+      return;
+    }
+    const std::filesystem::path directory = (used_.root() / name).parent_path();
+    const std::optional<ProcessResult> blob = run_git(directory, {"cat-file", "blob", version});
+    if (!blob || blob->exit != 0) {
+      return;
+    }
+    std::error_code unresolved;  // leaves the target empty, so the link is not compared
+    const std::filesystem::path target =
+        std::filesystem::relative(directory / blob->out, used_.root(), unresolved);
+    FileId link{.content = version, .is_tracked = true};
+    link.link_target = target.string();
+    baseline.files.emplace(name, std::move(link));
+  }
+
  private:
   bool is_committed_directory(const std::string& name) const {
     const auto next = remains_.committed.lower_bound(name + "/");
@@ -103,6 +127,7 @@ Baseline estimate_baseline(const RunState& state, const SecretVault& vault, cons
   }
   for (const auto& [name, version] : remains.committed) {
     estimate.add_deleted(name, {.content = version, .is_tracked = true}, baseline);
+    estimate.add_replaced_link(name, version, baseline);
   }
   for (const std::string& name : recorded_files(state)) {
     estimate.add_deleted(name, {.content = kUnknownContent}, baseline);

@@ -58,3 +58,19 @@ for (const file of ['s.yaml', 's.json', 's.env']) {
     for (const text of ['db.internal', 'ssh-ed25519-AAAA', '5432']) assert.ok(stored.includes(text), stored);
   });
 }
+
+test('a resume asks after the correction of a file that a finished step has decrypted', async (t) => {
+  const project = new Project(t, { PATH: `${cache}/bin:${process.env.PATH}`, SOPS_AGE_KEY_FILE: 'key' });
+  const age = await project.sh('age-keygen -o key 2>/dev/null; age-keygen -y key');
+  const encrypt = (password) => project.sh(`echo 'password: ${password}' >plain.yaml; sops encrypt --age ${age} plain.yaml >s.yaml`);
+  await encrypt('old-password');
+  project.write('r.lua', `local values = step('decrypt', function() return require('sops').decrypt 's.yaml' end)
+    step('install', function() require('fs').write('live', values.password) end)
+    step('check', function() require('process').sh { 'test -e online', reads = true } end)`);
+  await project.exits(1, 'run', 'r.lua');
+  await encrypt('new-password');
+  project.write('online', '');
+  assert.match(await project.exits(11, 'resume'), /s\.yaml has changed since "decrypt"/);
+  await project.exits(0, 'resume', '--from', 'decrypt', '--yes');
+  assert.equal(project.read('live'), 'new-password');
+});

@@ -87,6 +87,9 @@ describe('a resume asks, and one printed command gets past', { concurrency: 2 },
     },
     'a correction after a kill': killed(ENV),
     'a tracked file after a kill': killed({ places: CHECKOUTS }),
+    'a tracked link that points to another file after a kill': killed({
+      before: `ln -s conf link; git add link; ${COMMIT}`, steps: use('cat link'), change: 'ln -sf site/a link', finding: /link has changed since "use" read/,
+    }),
     'a new file after a kill': killed(NEW_FILE),
     'a deleted file after a kill': killed({ change: 'rm conf', finding: /conf was deleted after "use" read it/ }),
     'a reverted edit after a kill': killed({ steps: WRITE, change: 'git checkout -q conf', finding: /conf was deleted or reverted/ }),
@@ -131,6 +134,9 @@ describe('a resume says nothing', { concurrency: 2 }, () => {
     "the run's own edits, commits and tags": {
       steps: `${use('cat conf')} ${step('release', `echo own >conf; ${COMMIT} -a; git tag v1`)} ${step('next', 'echo more >>conf')}`, change: ':', places: CHECKOUTS,
     },
+    'a replaced link that no step has read, after a kill': killed({
+      before: `ln -s site/a link; git add link; ${COMMIT}`, change: 'ln -sf site link', places: SAME_DIRECTORY,
+    }),
     'an identical rebuild': { steps: BUILD, change: 'rm -f out; cat conf >out', places: NO_MOVE_TO_JOB },
     'an output that no finished step has read': {
       steps: "step('write', function() fs.write('out', 'a') fs.write('conf', 'a') end)", change: 'echo b | tee out >conf', places: SAME_DIRECTORY,
