@@ -96,14 +96,17 @@ Task<Json> chart_defaults(Call& call, std::vector<DottedKey> keys) {
   co_return defaults;
 }
 
-/// Returns the start of a dotted key if that is a table of the defaults, or else an empty string.
+/// Returns the first table of the key's nested form if the defaults define that form, or else an
+/// empty string. A table alone proves nothing: "nginx.conf" may be read beside the table "nginx".
 std::string table_prefix(const Json& defaults, const std::string& dotted) {
   if (!defaults.is_object() || defaults.contains(dotted)) {
     return "";
   }
   for (std::size_t dot = dotted.find('.'); dot != std::string::npos;
        dot = dotted.find('.', dot + 1)) {
-    if (defaults.value(dotted.substr(0, dot), Json()).is_object()) {
+    const Json table = defaults.value(dotted.substr(0, dot), Json());
+    const std::string rest = dotted.substr(dot + 1);
+    if (table.contains(rest) || !table_prefix(table, rest).empty()) {
       return dotted.substr(0, dot);
     }
   }

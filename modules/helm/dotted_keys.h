@@ -7,7 +7,7 @@
 namespace runbook::helm {
 
 /// Throws Error(Code::helm_values) if `values` or a local values file has a key with dots, and the
-/// chart's defaults have a table for its start instead. Starts helm only if there is such a key,
+/// chart's defaults define its nested form instead. Starts helm only if there is such a key,
 /// and the defaults are not in a local file.
 Task<void> reject_dotted_keys(Call& call);
 

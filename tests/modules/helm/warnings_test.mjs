@@ -154,7 +154,6 @@ test('helm warnings', async (t) => {
     for (const [options, message] of [
       ["values = { ['sel.role'] = 'web' }", /RB3302.*values has the single key "sel\.role".*"role" below "sel"/],
       ["value_files = { 'prod.yaml' }", /prod\.yaml has the single key "node\.zone", but the chart defines "node" as a table/],
-      ["values = { ['annotations.team'] = 'web' }", /"team" below "annotations"/],
       ["values = { ['lib.auth.enabled'] = false }", /"lib\.auth\.enabled"/],
     ]) {
       project.recipe(options);
@@ -163,7 +162,7 @@ test('helm warnings', async (t) => {
     project.recipe("values = { ['sel.role'] = 'web' }");
     project.write('r.lua', project.read('r.lua').replace('./app', './app-1.0.0.tgz'));
     await project.isRejected(2, /"sel\.role"/);
-    project.recipe("values = { annotations = { ['prometheus.io/scrape'] = 'true' }, ['app.ini'] = 'c', ['other.key'] = 1 }");
+    project.recipe("values = { annotations = { ['prometheus.io/scrape'] = 'true' }, ['app.ini'] = 'c', ['app.conf'] = 'd', ['other.key'] = 1 }");
     await project.succeeds();
   });
 
