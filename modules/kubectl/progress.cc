@@ -114,13 +114,12 @@ Progress stateful_set_rollout(const Json& object) {
   if (ready < wanted) {
     return not_yet(fmt::format("{} of {} pods are ready", ready, wanted));
   }
-  if (kept > 0) {
-    return updated < wanted - kept
-               ? not_yet(fmt::format("{} of {} pods are updated", updated, wanted - kept))
-               : Progress{.is_done = true};
-  }
-  if (text_at(object, "/status/updateRevision") != text_at(object, "/status/currentRevision")) {
-    return not_yet(fmt::format("{} of {} pods are updated", updated, wanted));
+  // After the rollback of a partial rollout, the revisions are equal before any pod is replaced.
+  const bool is_current =
+      text_at(object, "/status/updateRevision") == text_at(object, "/status/currentRevision");
+  const std::int64_t needed = is_current ? wanted : wanted - kept;
+  if (updated < needed || (kept == 0 && !is_current)) {
+    return not_yet(fmt::format("{} of {} pods are updated", updated, needed));
   }
   return {.is_done = true};
 }

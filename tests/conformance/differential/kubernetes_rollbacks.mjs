@@ -208,6 +208,19 @@ const CASES = {
       `step('back', function() assert(k:rollout_undo('statefulset/web').fields[1] == '/spec/replicas') end)`);
     assert.deepEqual([await subject.live(), (await subject.pods()).length], ['good', 2]);
   },
+  async "the rollback of a StatefulSet's canary waits until that pod is replaced"(subject) {
+    const { project, kubectl, live } = subject;
+    const set = (image, partition) => manifest(image, { spec: { replicas: 2, updateStrategy: { rollingUpdate: { partition } } } }).replace('Deployment', 'StatefulSet');
+    const delay = (seconds) => `${kubectl} patch statefulset/web -p '{"spec":{"minReadySeconds":${seconds}}}'`;
+    const rolled = `${kubectl} rollout status statefulset/web`;
+    await project.sh(`${kubectl} delete deployment/web --cascade=foreground; echo '${set('good', 0)}' | ${kubectl} apply -f -; ${rolled}`);
+    assert.match(await run(subject, 1, `step('canary', function() k:apply { text = [[${set('bad', 1)}]] } k:rollout_status 'statefulset/web' end)`,
+      shellStep('delay', delay(3600)), `step('back', function() k:rollout_undo { 'statefulset/web', timeout = '3s' } end)`), /RB3109.*1 of 2 pods are updated/);
+    assert.equal(await live(), 'good and bad');
+    await project.sh(`${delay(0)}; ${rolled}`);
+    await project.exits(0, 'resume');
+    assert.equal(await live(), 'good');
+  },
   async 'a pruned revision'(subject) {
     assert.match(await run(subject, 1, changeStep('bad'), pruneStep(subject), ROLLBACK_STEP), /RB3104.*no longer has revision 2/);
     assert.equal(await subject.live(), 'bad');
