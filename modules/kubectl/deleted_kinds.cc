@@ -12,6 +12,7 @@
 
 #include "modules/kubectl/connection.h"
 #include "modules/kubectl/deployed_workloads.h"
+#include "modules/kubectl/diagnosis.h"
 #include "modules/kubectl/kinds.h"
 #include "modules/kubectl/manifests.h"
 #include "modules/kubectl/preview.h"
@@ -64,14 +65,17 @@ bool defines_kind(const std::vector<Json>& objects, const std::string& group,
   });
 }
 
+/// `kubectl api-resources` would omit a group whose API server is unavailable.
 Task<bool> has_api_group(Call& call, std::string group) {
-  tool::Command command =
-      command_of(call, {.name = "api-resources",
-                        .words = {"api-resources", "--output=name", "--api-group=" + group},
-                        .is_namespaced = false});
-  command.logged = tool::Logged::errors;
-  const tool::Output listed = co_await run(call, std::move(command));
-  co_return !listed.out.empty();
+  tool::Command command = command_of(
+      call, {.name = "get", .words = {"get", "--raw=/apis/" + group}, .is_namespaced = false});
+  command.logged = tool::Logged::nothing;
+  command.accepted = {0, 1};
+  const tool::Output ran = co_await run(call, std::move(command));
+  if (ran.exit != 0 && ran.err.find("Error from server (NotFound)") == std::string::npos) {
+    throw diagnose({"kubectl get", {}, ran.err, ran.exit});
+  }
+  co_return ran.exit == 0;
 }
 
 Task<void> reject_misspelled_kinds(Call& call, std::vector<Json> objects, UnknownKinds kinds) {

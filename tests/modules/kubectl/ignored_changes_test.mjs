@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
+import { waitUntil } from '../../support/wait.mjs';
 import { configMap, manifestOf, startApiServer } from './api_server.mjs';
 import { deployment } from './observed_cluster.mjs';
 
@@ -76,6 +77,19 @@ const CASES = {
     const objects = JSON.stringify([custom('removed.test', 'Thing'), custom('removed.test', 'Other'), configMap('app', {})]);
     await apply(project, configMap('app', {}));
     await execute(project, 0, `assert(#k:delete { objects = require('json').decode [[${objects} ]] } == 1)`);
+  },
+  async 'an unavailable API fails only a delete of its own kinds'(project) {
+    const spec = { group: 'down.test', version: 'v1', groupPriorityMinimum: 100, versionPriority: 100, service: { namespace: project.id, name: 'absent' } };
+    await apply(project, { apiVersion: 'apiregistration.k8s.io/v1', kind: 'APIService', metadata: { name: 'v1.down.test' }, spec }, configMap('app', {}));
+    try {
+      await waitUntil(async () => (await project.sh('kubectl get --raw /apis')).includes('down.test/v1'));
+      project.write('m.yaml', manifestOf([configMap('app', {}), custom('down.test', 'Thing')]));
+      assert.match(await execute(project, 1, `k:delete { file = 'm.yaml' }`), /RB3112.*nothing was deleted/);
+      project.write('m.yaml', manifestOf([configMap('app', {}), custom('removed.test', 'Thing')]));
+      await execute(project, 0, `assert(#k:delete { file = 'm.yaml' } == 1)`);
+    } finally {
+      await kubectl(project, 'delete apiservice/v1.down.test');
+    }
   },
   async 'create_secret removes keys only with replace'(project) {
     const data = async () => JSON.parse(await kubectl(project, 'get secret/db -o json')).data;
