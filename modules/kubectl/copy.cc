@@ -54,12 +54,23 @@ Task<Json> upload(Call& call, std::string remote) {
   if (!fs::exists(call.host().root / local)) {
     refuse(Code::file_not_found, fmt::format("kubectl cp: {} does not exist", local));
   }
+  if (remote.ends_with('/') && !fs::is_directory(call.host().root / local)) {
+    remote += fs::path(local).filename().string();  // kubectl would ignore the slash
+  }
   co_await copy_between(call, local, std::move(remote));
   co_return Json{{"uploaded", local}};
 }
 
-/// As with kubectl, an existing file keeps its mode, its owner and the symbolic links to it.
+/// As with kubectl, an existing file keeps its mode, its owner and the symbolic links to it, and an
+/// existing directory keeps its other files.
 void install_download(const fs::path& downloaded, const fs::path& target) {
+  if (fs::is_directory(downloaded) && fs::is_directory(target)) {
+    for (const fs::directory_entry& entry : fs::directory_iterator(downloaded)) {
+      install_download(entry.path(), target / entry.path().filename());
+    }
+    fs::remove(downloaded);
+    return;
+  }
   if (!fs::exists(target) || !fs::is_regular_file(downloaded)) {
     fs::rename(downloaded, target);
     return;
@@ -71,23 +82,28 @@ void install_download(const fs::path& downloaded, const fs::path& target) {
   fs::remove(downloaded);
 }
 
-// kubectl ends well although there was nothing to copy: what comes gets a name at which nothing
-// was before. A folder that is there already takes what comes.
+// kubectl succeeds even if the source is missing, so the download first gets an unused name.
 Task<Json> download(Call& call, std::string remote) {
   const std::string local = local_file(call, "download");
-  const fs::path target = call.host().root / local;
-  if (fs::is_directory(target)) {
-    co_await copy_between(call, std::move(remote), local);
-    co_return Json{{"downloaded", local}};
+  const fs::path root = call.host().root;
+  fs::path file = local;
+  if (local.ends_with('/') || fs::is_directory(root / local)) {
+    file /= fs::path(call.text("path")).filename();
   }
-  const std::string coming = local + ".coming";
-  fs::remove_all(call.host().root / coming);
-  co_await copy_between(call, remote, coming);
-  if (!fs::exists(call.host().root / coming)) {
+  const std::string coming = file.string() + ".coming";
+  fs::remove_all(root / coming);
+  try {
+    co_await copy_between(call, remote, coming);
+  } catch (const Error&) {
+    fs::remove_all(root / coming);
+    throw;
+  }
+  if (!fs::exists(root / coming)) {
     refuse(Code::file_not_found,
            fmt::format("kubectl cp: {} does not exist in the container", remote));
   }
-  std::function<void()> install = [&] { install_download(call.host().root / coming, target); };
+  const fs::path target = root / (fs::is_directory(root / coming) ? fs::path(local) : file);
+  std::function<void()> install = [&] { install_download(root / coming, target); };
   co_await call.host().loop.blocking(std::move(install));
   co_return Json{{"downloaded", local}};
 }

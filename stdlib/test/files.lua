@@ -16,7 +16,7 @@ function M.read(call, path)
 end
 
 function M.write(call, path, text)
-  fs.write(place(call, path), text)
+  fs.write(place(call, path), text, { parents = true })
 end
 
 --- The file itself, or those in the folder, below it only if `recursive`; none if nothing is there.

@@ -209,6 +209,10 @@ return function(asking, options)
     return result
   end or nil
 
+  local function copied_file(source, destination)
+    return destination:sub(-1) == '/' and destination .. source:match('[^/]*$') or destination
+  end
+
   function M.cp(call)
     local kind, name = asking:named(call, 'cp')
     if (call.upload == nil) == (call.download == nil) then
@@ -226,7 +230,8 @@ return function(asking, options)
         data.refuse('RB0801', ('kubectl cp: %s does not exist'):format(call.upload))
       end
       for _, file in ipairs(all) do
-        pod.files[call.path .. file:sub(#call.upload + 1)] = files.read(call, file)
+        local path = file == call.upload and copied_file(file, call.path) or call.path .. file:sub(#call.upload + 1)
+        pod.files[path] = files.read(call, file)
       end
       return { uploaded = call.upload }
     end
@@ -234,7 +239,7 @@ return function(asking, options)
     if not content then
       data.refuse('RB0801', ('kubectl cp: %s:%s does not exist in the container'):format(name, call.path))
     end
-    files.write(call, call.download, content)
+    files.write(call, copied_file(call.path, call.download), content)
     return { downloaded = call.download }
   end
 
