@@ -76,9 +76,13 @@ local COMBINE = {
   headers = merging_by(function(name)
     return tostring(name):lower()
   end),
-  fees = merging_by(function(name)
-    return name == 'gas_price' and 'max_priority_fee' or name -- each sets the price, for its type of transaction
-  end),
+  fees = function(of_handle, of_call)
+    local merged = merge_map(of_handle, of_call)
+    if is_map(of_call) and of_call.gas_price then -- asks for a legacy transaction, which has no tip
+      merged.max_priority_fee = of_call.max_priority_fee
+    end
+    return merged
+  end,
 }
 
 --- @param declared table<string, table<string, true>> the options of each primitive

@@ -71,7 +71,7 @@ test('each table option of a handle is merged, appended to or replaced', async (
 test('headers, prices, repeated files, empty tables and nulls', (t) => expectOptions(t, [
   combined('eth.chain', 'headers', `{ Authorization = 'a', Accept = 'b' }`, `{ authorization = 'c' }`, `{ authorization = 'c', Accept = 'b' }`),
   combined('eth.chain', 'fees', '{ max_fee = 10 }', '{ max_priority_fee = 2 }', '{ max_fee = 10, max_priority_fee = 2 }'),
-  combined('eth.chain', 'fees', '{ max_fee = 10, gas_price = 5 }', '{ max_priority_fee = 2 }', '{ max_fee = 10, max_priority_fee = 2 }'),
+  combined('eth.chain', 'fees', '{ gas_price = 5 }', '{ max_priority_fee = 2 }', '{ gas_price = 5, max_priority_fee = 2 }'),
   combined('eth.chain', 'fees', '{ max_priority_fee = 2 }', '{ gas_price = 5 }', '{ gas_price = 5 }'),
   combined('eth.chain', 'fees', '{ gas_price = 5 }', '{ max_spend = 9 }', '{ gas_price = 5, max_spend = 9 }'),
   combined('compose.project', 'files', `{ 'a', 'b' }`, `{ 'a', 'b', 'c' }`, `{ 'a', 'b', 'c' }`),

@@ -33,9 +33,9 @@ std::vector<Option> sending_options() {
        {"gas", Type::data, Required::no, "gas limit; default: estimated"},
        {"fees", Type::table, Required::no,
         "fee settings, in wei. max_fee limits the price per gas, and max_spend limits the total "
-        "fee of one transaction. gas_price sends a legacy transaction at that price, and is the "
-        "limit if neither of those is set. max_priority_fee is the tip that is offered first; it "
-        "is not a limit"},
+        "fee of one transaction. If neither is set, gas_price is the limit. max_priority_fee is "
+        "the tip that is offered first; it is not a limit. Without it, gas_price sends a legacy "
+        "transaction at that price"},
        with_fallback({"in_flight", Type::integer, Required::no,
                       "maximum number of pending transactions per sender. runbook starts with a "
                       "limit of 16 and raises it to this maximum as transactions are mined"},

@@ -97,9 +97,7 @@ FeeLimits lower_limits(FeeLimits limits, const FeeLimits& other) {
   };
   lower(limits.max_fee, other.max_fee);
   lower(limits.max_spend, other.max_spend);
-  if (!limits.max_priority_fee) {  // which replaces a handle's gas_price
-    lower(limits.gas_price, other.gas_price);
-  }
+  lower(limits.gas_price, other.gas_price);
   return limits;
 }
 
@@ -129,7 +127,7 @@ Fees first_fees(const FeeData& market, const Bigint& gas, const FeeLimits& limit
   const std::optional<Bigint> most = most_per_gas(gas, limits);
   Fees fees;
   Bigint needed;
-  if (limits.gas_price || !market.base_fee) {
+  if ((limits.gas_price && !limits.max_priority_fee) || !market.base_fee) {
     fees.gas_price = limits.gas_price ? *limits.gas_price : market.gas_price;
     needed = std::max(*fees.gas_price, market.base_fee.value_or(Bigint()));
   } else {

@@ -37,10 +37,10 @@ bool is_outbid_only_by_voiding(const Fees& old, const FeeLimits& limits);
 /// Returns the fees, lowered as far as the limits require for so much gas.
 Fees limited_fees(Fees fees, std::uint64_t gas, const FeeLimits& limits);
 
-/// Returns what a new transaction offers that may use so much gas: the `gas_price` of the limits,
-/// or the market's if the chain has no base fee; else twice the base fee and the tip, which the
-/// limits may say, or less if max_fee or max_spend ask for it. Throws Error(Code::fee_limit),
-/// effect none, if the limits are below that price or the base fee, or below base fee and tip.
+/// Returns the first offer of a transaction with this gas limit. It is a legacy price if the chain
+/// has no base fee, or if the limits have a gas_price and no tip. Otherwise it is twice the base
+/// fee plus the tip, lowered to the limits. Throws Error(Code::fee_limit), effect none, if the
+/// limits are below that legacy price or the base fee, or below the base fee plus the tip.
 Fees first_fees(const FeeData& market, const Bigint& gas, const FeeLimits& limits);
 /// Returns what the replacement of a transaction offers: an eighth more than `old`, or what the
 /// node suggests if that is more. Returns nullopt if the limits allow less than a tenth more, which

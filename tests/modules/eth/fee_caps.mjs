@@ -40,6 +40,15 @@ export function testFeeCaps(node, stuck, nextBlock = () => {}) {
     assert.equal(await project.paid(), 0n);
   });
 
+  test(`${node}: gas_price caps a payment whose call sets only the tip, and a cancel voids it`, async (t) => {
+    const project = await stuck(t, [pay('fees = { max_priority_fee = eth.gwei(1) }'), 'fees = { gas_price = eth.gwei(3) }']);
+    assert.match(project.sent[0].raw, /^0x02/);
+    await untilLimited(project, 'resume');
+    assert.doesNotMatch(await project.exits(0, 'cancel', '@last', '--timeout', '2m'), /warning/);
+    assert.deepEqual(offers(project, false).filter((fee) => fee > 3n * GWEI), []);
+    assert.deepEqual([await project.paid(), await project.nonce()], [0n, 1]);
+  });
+
   test(`${node}: below max_fee, a legacy price is raised to the node's suggestion`, async (t) => {
     const project = await stuck(t, [pay(), `fees = { ${GAS_PRICE}, max_fee = eth.gwei(1000) }`]);
     assert.doesNotMatch(await project.exits(0, 'resume', '--timeout', '2m'), /warning/);

@@ -75,6 +75,7 @@ test('top_up and contract objects keep the limit of the handle', async (t) => {
   for (const [call, handle] of [
     [`chain:top_up { to = '${PAYEE}', target = 5, fees = { max_priority_fee = 1 } }`, cap(10)],
     [`${contract}:with(${tip}).send:f()`, cap(10)],
+    [`${contract}:with(${tip}).send:f()`, 'fees = { gas_price = eth.gwei(10) }'],
     [`${contract}:with({ ${cap(10)} }):with(${tip}).send:f()`, ''],
   ]) {
     project.recipe(`step('pay', function() ${call} end)`, handle);
@@ -83,13 +84,15 @@ test('top_up and contract objects keep the limit of the handle', async (t) => {
   assert.deepEqual(project.sent, []);
 });
 
-test('a limit that was added to the handle also applies to a call that sets only the tip', async (t) => {
-  const call = pay('fees = { max_priority_fee = eth.gwei(1) }');
-  const project = await stuck(t, [call]);
-  project.recipe(call, cap(10));
-  await resumeUntilLimited(project);
-  assertLaterOffersAtMost(project, 10n * GWEI);
-});
+for (const limit of ['max_fee', 'gas_price']) {
+  test(`a ${limit} that was added to the handle also applies to a call that sets only the tip`, async (t) => {
+    const call = pay('fees = { max_priority_fee = eth.gwei(1) }');
+    const project = await stuck(t, [call]);
+    project.recipe(call, `fees = { ${limit} = eth.gwei(10) }`);
+    await resumeUntilLimited(project);
+    assertLaterOffersAtMost(project, 10n * GWEI);
+  });
+}
 
 test('a resume obeys a fee limit that was added to the handle', async (t) => {
   const project = await stuck(t, [pay()]);
