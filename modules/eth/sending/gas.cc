@@ -49,8 +49,8 @@ ChainRead estimate_at(const Json& transaction, const char* block) {
 
 /// The pending state includes the transactions in flight, but cannot be pinned to a block. After a
 /// receipt, the estimate at the head therefore counts too, and the larger success is used.
-Task<Json> estimate(Call& call, ChainClient& client, const TransactionIntent& intent) {
-  const Json transaction = node_transaction(intent);
+Task<Json> estimate(Call& call, ChainClient& client, const TransactionIntent& intent,
+                    Json transaction) {
   std::vector<ChainRead> reads;
   reads.push_back(estimate_at(transaction, "pending"));
   const std::uint64_t required = co_await required_block(call, client);
@@ -111,7 +111,8 @@ std::string estimation_hint(const std::string& reason) {
 
 Task<std::uint64_t> estimated_gas(Call& call, ChainClient& client, const TransactionIntent& intent,
                                   const TransactionRequest& request) {
-  const Json result = co_await estimate(call, client, intent);
+  Json transaction = node_transaction(intent);
+  const Json result = co_await estimate(call, client, intent, std::move(transaction));
   if (!result.is_number()) {
     if (revert_data(result)) {
       throw revert_error(request.subject, request.abi, result);
@@ -176,6 +177,23 @@ Task<std::uint64_t> unlimited_gas(Call& call, ChainClient& client,
   co_return used;
 }
 
+/// Returns the gas that the transaction uses without a limit, or 0 if an estimate covers it. That
+/// figure includes the cost of the access list, which is high on rollups and since EIP-7981, so the
+/// estimate gets the same list.
+Task<std::uint64_t> underestimated_gas(Call& call, ChainClient& client,
+                                       const TransactionIntent& intent) {
+  JsonRpcCall read = access_list_request(intent);
+  const JsonRpcAnswer answer = co_await ask_current(call, client, std::move(read));
+  const std::uint64_t used = unlimited_gas_in(answer);
+  if (used == 0) {
+    co_return 0;
+  }
+  Json transaction = node_transaction(intent);
+  transaction["accessList"] = answer.result.value("accessList", Json::array());
+  const Json with_list = co_await estimate(call, client, intent, std::move(transaction));
+  co_return with_list.is_number() && with_list.get<std::uint64_t>() >= used ? 0 : used;
+}
+
 }  // namespace
 
 // A node estimates the lowest limit at which the transaction succeeds. If a contract ignores the
@@ -196,9 +214,7 @@ Task<std::uint64_t> gas_for(Call& call, ChainClient& client, const TransactionIn
   if (used > limit) {  // the two responses may describe different states, so ask again
     estimated = co_await estimated_gas(call, client, intent, request);
     limit = gas_of(estimated, head.gas_limit);
-    JsonRpcCall read = access_list_request(intent);
-    const JsonRpcAnswer answer = co_await ask_current(call, client, std::move(read));
-    used = unlimited_gas_in(answer);
+    used = co_await underestimated_gas(call, client, intent);
   }
   if (used > limit) {
     refuse(

@@ -3,9 +3,10 @@ import assert from 'node:assert/strict';
 import { dirname } from 'node:path';
 import test from 'node:test';
 
-import { anvil } from '../../conformance/systems/eth.mjs';
+import { anvil, start } from '../../conformance/systems/eth.mjs';
 import { Project } from '../../support/project.mjs';
 import { ALICE, BOB, Chain, resultOf } from './deployments.mjs';
+import { StuckProject, hex } from './stuck_project.mjs';
 
 const KEY = `key = '${'1'.repeat(64)}'`;
 const ETH = `local eth, crypto = require 'eth', require 'crypto'`;
@@ -59,6 +60,26 @@ test('a gas estimate that would starve an inner call fails before anything is si
   assert.ok(await silently(chain, `tostring(chain:send { ${DEPLOY}, gas = ${gas} }.gas_used)`) > 2_000_000);
   await fails(chain, `chain:send { ${DEPLOY} }`, /repeated CREATE2/);
   assert.equal(await nonce(), 1);
+});
+
+test('the cost of the access list neither counts as a starved call nor hides one', async (t) => {
+  const project = await StuckProject.create(t, start);
+  // EIP-7981 adds 2,048 gas for each storage key. Arbitrum charges for the list's bytes too.
+  const charged = (gas, list = []) => hex(Number(gas) + 2048 * list.flatMap((entry) => entry.storageKeys).length);
+  project.intercept = ({ method, params }, response) => {
+    const { result } = response;
+    if (result && method === 'eth_createAccessList') result.gasUsed = charged(result.gasUsed, result.accessList);
+    return result && method === 'eth_estimateGas' ? { result: charged(result, params[0].accessList) } : response;
+  };
+  const [reader, careless] = ['aa', 'bb'].map((byte) => `0x${byte.repeat(20)}`);
+  const readSlot = (_, slot) => `60${slot.toString(16).padStart(2, '0')}5450`;
+  await project.rpc('anvil_setCode', reader, `0x${Array.from({ length: 100 }, readSlot).join('')}`);
+  await project.rpc('anvil_setCode', careless, `0x5f5f5f5f5f73${reader.slice(2)}5af100`); // ignores the result of its call
+  project.recipe(`step('send', function() chain:send { 'f()', to = '${careless}' } end)`);
+  assert.match(await project.exits(1, 'run', 'r.lua'), /RB1011.*without a limit/s);
+  project.recipe(`step('send', function() chain:send { 'f()', to = '${reader}' } end)`);
+  assert.doesNotMatch(await project.exits(0, 'run', 'r.lua', '--fresh'), /warning/);
+  assert.equal(await project.nonce(), 1);
 });
 
 test('the gas of a plain transfer is not checked, and a node without access lists is asked once', async (t) => {
