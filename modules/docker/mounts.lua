@@ -5,14 +5,15 @@ local process = require 'process'
 local client, containers = require 'runbook.docker.client', require 'runbook.docker.containers'
 
 -- Arguments: the container, its start time, and pairs of a source and its destination. Prints the first source that was
--- created after the start, unless the container shows the same content. An unknown birth time is 0.
+-- created after the start, unless the container shows the same content. An unknown birth time is "-".
+-- The stat of uutils, which Ubuntu ships, has fractions of a second only in %w, not in %.9W.
 local FIND_REPLACED = [=[
 set -o pipefail
 container=$1 started=$(date -d "$2" +%s%N) || exit
 while shift 2 && (($#)); do
   [[ -f $1 || -d $1 ]] || continue
-  for born in $(stat -c %.9W -- "$1"; stat -L -c %.9W -- "$1"); do
-    ((10#0${born//[!0-9]/} > started)) || continue
+  for born in "$(stat -c %w -- "$1")" "$(stat -L -c %w -- "$1")"; do
+    [[ $born == [0-9]* ]] && (($(date -d "$born" +%s%N) > started)) || continue
     [[ -f $1 ]] && docker exec --user 0 "$container" cat "$2" 2>/dev/null | cmp -s -- - "$1" && break
     printf %s "$1"
     exit 0

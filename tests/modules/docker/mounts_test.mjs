@@ -21,6 +21,8 @@ test('up restarts a container only if it has outdated content', async (t) => {
   for (const [module, call] of Object.entries(CALLS)) {
     await t.test(module, async (t) => {
       const project = new Project(t, daemon.env);
+      // The stat of uutils ignores the precision of %W.
+      project.install('stat', `exec bash -c 'exec /usr/bin/stat "\${@/\\%.9W/%W}"' stat "$@"`);
       project.write('app.conf', 'one');
       project.write('site/index', 'a');
       project.write('r.lua', `step('up', function() require('${module}').${call(project)} end)`);
