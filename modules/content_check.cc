@@ -10,20 +10,25 @@ ContentCheck::ContentCheck(Call& call, const std::string& id) {
   const DeploymentLog* log = call.deployments();
   is_active_ = log != nullptr && !log->revisions(id).is_null();
   if (is_active_) {
-    expected_ = log->expected_content(id);
+    RecordedContent recorded = log->recorded_content(id);
+    expected_ = std::move(recorded.left);
+    replaced_ = std::move(recorded.replaced);
   }
 }
 
 void ContentCheck::require(const std::string& live, Code code, const std::string& name,
                            const std::string& history_command) {
+  const bool is_reverted = expected_.empty() && replaced_.contains(live);
   if (expected_.empty()) {
     expected_ = live;
   }
-  if (is_active_ && live != expected_) {
+  if (is_active_ && (is_reverted || live != expected_)) {
     refuse(code,
            fmt::format("{} no longer has the content that this run has deployed: someone has {} it",
                        name, live.empty() ? "removed" : "rolled back or replaced"),
-           fmt::format("find out why before you resume the run: {}", history_command));
+           fmt::format("review it with: {}. To keep it: runbook cancel. To deploy this run's "
+                       "content again: runbook resume",
+                       history_command));
   }
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 // The rule for waits that helm, kubectl and nomad share: only the run's own content counts.
 
+#include <set>
 #include <string>
 #include <utility>
 
@@ -12,8 +13,9 @@ namespace runbook::tool {
 /// Notices that someone else replaces a deployment while a call waits for it, or promotes it.
 class ContentCheck {
  public:
-  /// Expects the content that the run has left in the deployment with this ID. Without one, it
-  /// expects the first content that it sees if the run has changed the object, and otherwise any.
+  /// Expects the content that the run has left in the deployment with this ID. After a command, it
+  /// expects the first content that it sees, unless the run has replaced that. It accepts any
+  /// content if the run has not changed the object.
   ContentCheck(Call& call, const std::string& id);
   explicit ContentCheck(std::string content) : expected_(std::move(content)) {}
 
@@ -24,6 +26,7 @@ class ContentCheck {
 
  private:
   std::string expected_;
+  std::set<std::string> replaced_;  ///< by the run's change
   bool is_active_ = true;
 };
 

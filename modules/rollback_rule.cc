@@ -14,8 +14,6 @@ namespace {
 
 using ChangeState = RunChange::State;
 
-constexpr const char* kKeptContentMark = "kept";  // of note_without_effect()
-
 Json stored_revision(const ObjectRevision& revision) {
   return {{"number", revision.number},
           {"content", revision.content},
@@ -131,6 +129,12 @@ void RunChanges::save() {
                                  {"detail", change.detail}});
   }
   call_.deployments()->record_revisions(id_, stored);
+}
+
+bool RunChanges::is_rollback_to(const std::string& content) const {
+  return std::ranges::any_of(changes_, [&content](const RunChange& change) {
+    return is_in_effect(change) && change.good.content == content && change.left.content != content;
+  });
 }
 
 Task<void> RunChanges::begin(RunChange change) {
@@ -282,36 +286,6 @@ void RunChanges::name_remaining_changes(const RollbackSubject& subject) const {
   if (!steps.empty()) {
     call_.notice(fmt::format("note: this rollback keeps the run's earlier changes of {}, from {}",
                              subject.name, fmt::join(steps, ", ")));
-  }
-}
-
-void RunChanges::require_unchanged(const RollbackSubject& subject) const {
-  const DeploymentLog* log = call_.deployments();
-  if (log == nullptr || (changes_.empty() && !log->follows_failure())) {
-    refuse(
-        subject.missing_code,
-        fmt::format("this run has recorded no change of {}. Nothing was rolled back", subject.name),
-        fmt::format(
-            "to go back to the release before the live one, set {0} = 'previous', or a number. "
-            "To list the {0}s, run: {1}",
-            subject.noun, subject.history_command));
-  }
-  // A deployment without effect shows that the object is as the recipe declares it. A restart or a
-  // scaling shows only that its own step has nothing to undo.
-  const std::string undone = log->undone_step();
-  const bool is_recorded = std::ranges::any_of(changes_, [&](const RunChange& change) {
-    return (!undone.empty() && is_under(change.step, undone)) ||
-           (change.mark != kKeptContentMark && subject.live.is_good);
-  });
-  if (!is_recorded && (log->has_run_commands() || subject.has_unrecorded_changes)) {
-    refuse(subject.missing_code,
-           fmt::format("this run has recorded no change of {}, but its other commands may have "
-                       "changed it. Nothing was rolled back",
-                       subject.name),
-           fmt::format("review it with: {}. To keep {} {}, skip this step with runbook skip. To "
-                       "replace it, first run: {}NUMBER",
-                       subject.history_command, subject.noun, subject.live.number,
-                       subject.rollback_command));
   }
 }
 

@@ -19,6 +19,9 @@ namespace runbook::tool {
 /// The content of a stopped job's version, or of an uninstalled release's revision.
 inline constexpr const char* kNothingRunning = "stopped";
 
+/// The mark of a change from RunChanges::note_without_effect().
+inline constexpr const char* kKeptContentMark = "kept";
+
 /// A revision of a Helm release or a workload, or a version of a Nomad job.
 struct ObjectRevision {
   std::int64_t number = 0;
@@ -37,7 +40,7 @@ struct RunChange {
   ObjectRevision good{};   ///< the last good revision before it
   ObjectRevision left{};   ///< the revision that it has created, if that is known
   State state = State::open;
-  Json detail = nullptr;  ///< for the module's rollback; stored in plain text
+  Json detail = nullptr;  ///< for the module's rollback; must have no credentials of live objects
 
   /// Ends an open change. nullopt: it has created no revision.
   void close(std::optional<ObjectRevision> created);
@@ -77,6 +80,10 @@ class RunChanges {
 
   /// The target of the run's latest rollback. Its content is empty if there was none.
   const ObjectRevision& restored() const { return restored_; }
+
+  /// Returns whether a command that has left this content has rolled back a change of the run. That
+  /// must not be recorded as a change, which a later rollback would revert.
+  bool is_rollback_to(const std::string& content) const;
 
   /// Durably records a change that is about to be attempted. REQUIRES: not in a probe.
   Task<void> begin(RunChange change);

@@ -5,6 +5,9 @@
 
 #include <algorithm>
 
+#include "engine/base/command_text.h"
+#include "engine/base/path.h"
+#include "engine/base/text/shown_text.h"
 #include "engine/step/replay/rules/deployment_log.h"
 #include "modules/rollback_rule.h"
 
@@ -25,6 +28,43 @@ std::optional<ObjectRevision> previous_release(const RollbackSubject& subject) {
 }
 
 }  // namespace
+
+void RunChanges::require_unchanged(const RollbackSubject& subject) const {
+  const DeploymentLog* log = call_.deployments();
+  const bool is_missing = subject.live.content.empty() ||
+                          (subject.live.content == kNothingRunning && subject.live.number == 0);
+  if (changes_.empty() && is_missing) {
+    refuse(subject.missing_code,
+           fmt::format("{} does not exist. Nothing was rolled back", subject.name),
+           "check its name and namespace");
+  }
+  if (log == nullptr || (changes_.empty() && !log->follows_failure())) {
+    refuse(
+        subject.missing_code,
+        fmt::format("this run has recorded no change of {}. Nothing was rolled back", subject.name),
+        fmt::format(
+            "to go back to the release before the live one, set {0} = 'previous', or a number. "
+            "To list the {0}s, run: {1}",
+            subject.noun, subject.history_command));
+  }
+  // A deployment without effect shows that the object is as the recipe declares it. A restart or a
+  // scaling shows only that its own step has nothing to undo.
+  const std::string undone = log->undone_step();
+  const bool is_recorded = std::ranges::any_of(changes_, [&](const RunChange& change) {
+    return (!undone.empty() && is_under(change.step, undone)) ||
+           (change.mark != kKeptContentMark && subject.live.is_good);
+  });
+  if (!is_recorded && (log->has_run_commands() || subject.has_unrecorded_changes)) {
+    refuse(subject.missing_code,
+           fmt::format("this run has recorded no change of {}, but its other commands may have "
+                       "changed it. Nothing was rolled back",
+                       subject.name),
+           fmt::format(
+               "review it with: {}\nto replace {} {}, run: {}NUMBER\nthen, or to keep it: {}",
+               subject.history_command, subject.noun, subject.live.number, subject.rollback_command,
+               command_text("skip", {"@last"}, shell_word(log->step()) + " --reason reviewed")));
+  }
+}
 
 ObjectRevision RunChanges::named_target(const RollbackSubject& subject, const Json& wanted) const {
   std::optional<ObjectRevision> target;

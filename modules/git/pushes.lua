@@ -28,7 +28,7 @@ local function configured_remote(options, branch)
   end
   for _, setting in ipairs(settings) do
     local remote = client.query(options, 'config', setting)
-    if remote then
+    if remote and remote ~= '' then
       return remote, setting
     end
   end

@@ -81,7 +81,7 @@ local function files_gaining_secrets(diff)
   return names
 end
 
---- Fails if the commit would add a secret to a file that the files option does not name. It searches the staged
+--- Unstages each file that gains a secret, and fails, unless the files option names it. It searches the staged
 --- content, which a filter such as git-crypt may have encrypted.
 --- @param options git.commit.Options
 local function reject_secrets(options)
@@ -103,10 +103,14 @@ local function reject_secrets(options)
   end
   local names = files_gaining_secrets(diff.stdout)
   if names[1] then
+    -- Otherwise the operator's next commit would publish it.
+    client.run(handles.over(options, { env = env }), {
+      'reset', '--quiet', '--pathspec-from-file=-', '--pathspec-file-nul', idempotent = true,
+      stdin = ':(top,literal)' .. table.concat(names, '\0:(top,literal)'),
+    })
     handles.refuse('RB0306', 'git.commit would publish a secret in ' .. listed(names),
-      ('unstage the file: %s; add it to .gitignore, or remove the secret; then runbook resume\n'
+      'add the file to .gitignore, or remove the secret; then runbook resume\n'
         .. 'to commit it with the secret, name the file in the files option')
-        :format(command_line(options, 'reset', '--quiet', '--', ':/' .. names[1])))
   end
 end
 

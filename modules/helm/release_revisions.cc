@@ -205,10 +205,7 @@ Task<void> record_command_change(Call& call, std::string release, std::vector<Re
   if (!after.empty()) {
     left = co_await reader.running(after.back());
   }
-  const bool is_rollback = std::ranges::any_of(changes.all(), [&left](const RunChange& change) {
-    return change.state == RunChange::State::made && change.good.exact == left.exact;
-  });
-  if (is_rollback) {  // a later rollback must not revert this one
+  if (changes.is_rollback_to(left.content)) {
     co_return;
   }
   ReleaseState found{.history = std::move(before)};

@@ -282,19 +282,21 @@ Task<void> WorkloadChanges::finish_command() {
     co_return;
   }
   const std::vector<Json> after = co_await read_workloads();
-  std::vector<Json> removed;
+  std::vector<Json> withdrawn;
   for (const Json& workload : before_) {
     const Json live = same_workload(after, workload);
+    const bool is_rollback = tool::RunChanges(call_, live_object_id(call_, workload))
+                                 .is_rollback_to(workload_content(live));
     if (workload_content(live) == workload_content(workload)) {
       co_await note_kept_template(call_, workload);
-    } else if (!workload_content(live).empty()) {
+    } else if (!workload_content(live).empty() && !is_rollback) {
       co_await begin_change(workload, "");
       finish_workload_change(call_, live, Json::array());
     } else if (!has_failed_read_) {
-      removed.push_back(workload);
+      withdrawn.push_back(workload);
     }
   }
-  co_await withdraw_objects(call_, std::move(removed));
+  co_await withdraw_objects(call_, std::move(withdrawn));
 }
 
 void finish_workload_change(Call& call, const Json& workload, const Json& outcomes) {

@@ -7,6 +7,7 @@
 #include "modules/nomad/fields.h"
 #include "modules/nomad/job_versions.h"
 #include "modules/nomad/rollout.h"
+#include "modules/rollback_rule.h"
 
 namespace runbook::nomad {
 namespace {
@@ -46,6 +47,11 @@ Task<void> record_requested_change(Call& call, Json before) {
   const Json job = versions.empty() ? Json() : versions.front();
   const std::string content = job_content(job);
   if (content == replaced) {
+    co_return;
+  }
+  if (!content.empty() &&
+      tool::RunChanges(call, deployed_job_id(call, before)).is_rollback_to(content)) {
+    co_await withdraw_job(call, before);
     co_return;
   }
   co_await record_job_change(call, agent, before, earlier, content.empty());

@@ -265,7 +265,6 @@ Task<Intent> EffectCalls::prepare(AskedPtr asked, bool begun_before, std::string
   call.set_failed_intents(
       [&] { return failed_intents(session_, asked->scope.attempt->path, asked->primitive.name); });
   call.begin(asked->primitive, net_check(asked->primitive), leases_);
-  co_await call.record_if_command(asked->primitive);
   call.set_begun_before(begun_before || asked->has_failed);
   const Digest own = sha256(name);
   call.set_own_bytes({own.begin(), own.end()});
@@ -288,6 +287,7 @@ Task<Json> EffectCalls::run(AskedPtr asked, CancelPtr cancel, std::vector<Json> 
   LiveCall call(session_, &asked->scope, host_, std::move(options), std::move(cancel),
                 std::move(intents), std::move(amend));
   call.begin(asked->primitive, net_check(asked->primitive), leases_);
+  co_await call.record_if_command(asked->primitive);
   call.set_begun_before(std::exchange(asked->has_failed, true));  // called again only if it fails
   call.set_probed(asked->is_named);
   call.set_output_source(asked->output);

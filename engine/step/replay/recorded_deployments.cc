@@ -84,24 +84,28 @@ class JournalDeploymentLog final : public DeploymentLog {
                                [](const auto& entry) { return entry.second.last != 0; });
   }
 
-  std::string expected_content(const std::string& id) const override {
+  RecordedContent recorded_content(const std::string& id) const override {
     const std::string key = key_of(id);
     const DeploymentStatus status = status_of_key(key);
-    const auto mark = kCommandMark.find(session_.state());
-    if (status.last == 0 || !status.open_step.empty() || (mark && mark->sequence > status.last)) {
-      return "";
+    if (status.last == 0 || !status.open_step.empty()) {
+      return {};
     }
-    return last_change(key, status).value_or(ContentChange()).after;
+    const ContentChange change = last_change(key, status).value_or(ContentChange());
+    const auto mark = kCommandMark.find(session_.state());
+    return {.left = mark && mark->sequence > status.last ? "" : change.after,
+            .replaced = change.before};
   }
 
   Json revisions(const std::string& id) const override {
     const Json* value = records::kRunMemory.find(session_.state(), key_of("revisions " + id));
-    return value == nullptr ? Json() : *value;
+    return value == nullptr ? Json()
+                            : session_.vault.reveal(session_.vault.from_references(*value));
   }
 
   void record_revisions(const std::string& id, const Json& value) override {
     if (revisions(id) != value) {
-      session_.journal.append(records::kRunMemory.event(value, key_of("revisions " + id)));
+      session_.journal.append(
+          records::kRunMemory.event(recordable(session_.vault, value), key_of("revisions " + id)));
     }
   }
 

@@ -233,10 +233,12 @@ test('a resume does not apply the manifests of two finished calls again', functi
   test.equal({ run.status, applied }, { 'ok', 2 })
 end)
 
-test('manifests that cannot be read do not keep a run from being cancelled, and no keys are left', function()
+test('a cancel needs readable manifests to find its handlers, and then leaves no keys', function()
   local run = bring_up { 'ingress' }
   fs.write(run.folder .. '/project/more.yaml', 'a: {')
   test.equal(run:resume().status, 'failed')
+  test.equal(run:cancel().error.code, 'RB1228')
+  fs.remove(run.folder .. '/project/more.yaml')
   test.equal(run:cancel().status, 'cancelled')
   test.equal(fs.exists(run.folder .. '/.runbook/kaleido-files'), false)
 end)

@@ -78,6 +78,11 @@ export const HELM_CASES = {
   'a release that was uninstalled without --keep-history': afterUninstall(false),
   'a release that was uninstalled with --keep-history': afterUninstall(true),
 
+  async 'the rollback of a release that does not exist fails'(subject) {
+    const typo = `step('typo', function() h:rollback 'ap' end)`;
+    const steps = [changeStep('bad'), `pcall(step, 'check', function() fail 'unhealthy' end)`, typo];
+    assert.match(await check(subject, steps, 1, 'bad'), /release ap does not exist/);
+  },
   async 'a pruned revision'(subject) {
     const prune = shellStep('prune', `${subject.kubectl} delete secret sh.helm.release.v1.app.v2`);
     assert.match(await check(subject, [changeStep('bad'), prune, ROLLBACK_STEP], 1, 'bad'), /RB3304.*no\s+longer\s+has\s+revision\s+2/s);

@@ -122,6 +122,28 @@ function declared({ metadata: { labels, annotations }, spec }) {
 
 /** These run with both kinds of apply. */
 const APPLY_CASES = {
+  async 'a secret in a label is restored, but not stored'(subject) {
+    subject.project.env.TOKEN = 'very-private';
+    const labelled = `step('label', function()
+      apply(([[${manifest('good', { metadata: { labels: { token: '%s' } } })}]]):format(token))
+    end)`;
+    await run(subject, 0, `local token = secret('token', { env = 'TOKEN' })`, labelled, changeStep('bad'), ROLLBACK_STEP);
+    assert.equal((await subject.read()).metadata.labels.token, 'very-private');
+    assert.equal(await subject.project.sh('grep -rl very-private .runbook --exclude=secrets.json || :'), '');
+  },
+  async 'a rollback does not revert a rollback by run'(subject) {
+    await run(subject, 0, changeStep('bad'), `step('own', function() k:run { 'rollout', 'undo', 'deployment/web' } settle() end)`, ROLLBACK_STEP);
+    assert.equal(await subject.live(), 'good');
+  },
+  async 'an undo fails if only run has changed the workload'(subject) {
+    await run(subject, 0, undoable('image', `k:run { 'set', 'image', 'deployment/web', 'web=bad' } settle()`));
+    assert.match(await undo(subject, 1), /other commands may have changed it/);
+  },
+  async 'a wait fails after a rollback that followed a command'(subject) {
+    const notify = `step('notify', function() require('process').sh 'true' end)`;
+    const steps = [changeStep('new'), notify, shellStep('colleague', subject.commands.revert()), `step('wait', settle)`];
+    assert.match(await run(subject, 1, ...steps), /no longer has the content/);
+  },
   async 'a rollback restores the whole workload, and the next release has only its own fields'(subject) {
     await subject.project.sh(`${subject.apply('good', MAINTENANCE)}; ${subject.settle}`);
     const before = declared(await subject.read());

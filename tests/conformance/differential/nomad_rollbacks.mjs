@@ -168,10 +168,10 @@ export const NOMAD_CASES = {
     await run(subject, 0, [`step('stop', function() n:stop_job 'web' end)`, changeStep('bad'), ROLLBACK_STEP]);
     assert.equal(await subject.live(), 'good');
   },
-  async 'a first deployment that failed before its change has nothing to revert'(subject) {
+  async 'the revert of a job that does not exist fails'(subject) {
     const failure = `assert(not pcall(step, 'typo', function() n:run_job 'missing.hcl' end))`;
-    writeRecipe(subject, [failure, `step('back', function() assert(not n:revert('new').changed) end)`]);
-    await subject.project.exits(0, 'run', 'recipe.lua');
+    writeRecipe(subject, [failure, `step('back', function() n:revert 'wbe' end)`]);
+    assert.match(await subject.project.exits(1, 'run', 'recipe.lua'), /job wbe does not exist/);
   },
   async 'a pruned version'(subject) {
     const scaling = shellStep('scale', `for i in 2 1 2 1 2 1; do ${subject.commands.scale('$i')}; done`);

@@ -144,6 +144,13 @@ export const SHARED_CASES = {
     assert.match(await subject.project.exits(1, 'run', 'recipe.lua'), /other\s+commands\s+may\s+have\s+changed/);
     assert.equal(await subject.live(), 'scripted');
   },
+  async 'an undo fails if its step has deployed with an idempotent command'(subject) {
+    const command = `require('process').run { 'sh', '-ec', [=[${subject.commands.hotfix('scripted')}]=], idempotent = true }`;
+    writeRecipe(subject, [`step('deploy', { undo = function() back() end }, function() ${command} end)`]);
+    await subject.project.exits(0, 'run', 'recipe.lua');
+    assert.match(await subject.project.exits(1, 'undo', '@last', '--yes'), /other\s+commands\s+may\s+have\s+changed/);
+    assert.equal(await subject.live(), 'scripted');
+  },
   async 'the undo of a step that failed before its change keeps the release'(subject) {
     writeRecipe(subject, [`step('typo', { undo = function() back() end }, function() deploy(require('fs').read 'missing') end)`]);
     await subject.project.exits(1, 'run', 'recipe.lua');

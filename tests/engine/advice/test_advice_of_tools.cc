@@ -21,6 +21,7 @@ version*) echo '{"clientVersion":{"gitVersion":"v1.32.3"}}'; exit;;
 *"get secrets"*) if test -e releases; then cat releases; fi; exit;;
 esac
 if ! test -e ready; then . ./answer; exit; fi
+case "$*" in *" exec "*) echo 'command terminated with exit code 0' >&2; exit;; esac
 echo '{"apiVersion":"v1","kind":"Job","metadata":{"name":"x"},
   "status":{"conditions":[{"type":"Complete","status":"True"}]}}'
 )";

@@ -83,9 +83,11 @@ for (const [name, body, place] of [
   });
 }
 
-test('the hint keeps a file with a secret out of the commit', async (t) => {
+test('a file with a secret is unstaged, and the hint keeps it out of the commit', async (t) => {
   const project = await repository(t, "fs.write('app.env', password) fs.write('page', 'two')", "git.commit 'release'");
-  await project.sh(`${(await fails(project)).match(/unstage the file: (.*?);/)[1]}; echo app.env >>.git/info/exclude`);
+  assert.match(await fails(project), /add the file to \.gitignore/);
+  assert.equal(await project.sh('git diff --cached --name-only'), 'page');
+  await project.sh('echo app.env >>.git/info/exclude');
   await project.exits(0, 'resume');
   assert.equal(await committed(project), 'page');
 });

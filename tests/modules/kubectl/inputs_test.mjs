@@ -62,13 +62,13 @@ test('a kustomization that names no local file is compared as a whole directory'
   assert.match(await resumeAfter(project, 'echo >>app/README.md', 11), /app has changed since "deploy"/);
 });
 
-test('a successful apply prints that it cannot read its workloads for a resume', async (t) => {
+test('an apply succeeds and logs it if it cannot read its workloads', async (t) => {
   const project = await applying(t, `text = 'kind: Deployment'`);
   project.write('bin/kubectl', `${project.read('bin/kubectl')}case " $* " in
     *' get '*) echo 'error: no response' >&2; exit 1 ;;
     *' apply '*) cat >/dev/null; test -e online && echo deployment.apps/web configured ;;
   esac`);
-  assert.doesNotMatch((await project.runbook('run', 'r.lua')).output, /may not notice/);
   project.write('online', '');
-  assert.match(await project.exits(0, 'resume'), /a resume may not notice their rollback: .*no response/);
+  await project.exits(0, 'run', 'r.lua');
+  assert.match(await project.exits(0, 'logs', '@last', 'deploy'), /cannot read the objects .*no response/);
 });

@@ -4,6 +4,7 @@
 // The *content* of a deployment is a digest of its manifest, specification or pod template. It is
 // empty if the deployment does not exist. Function::read_back returns the present content.
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,11 @@ struct DeploymentChange {
   bool is_partial = false;            ///< it builds on the previous change, as a patch does
 };
 
+struct RecordedContent {
+  std::string left{};  ///< empty if it is unknown, or a command may have replaced it since
+  std::set<std::string> replaced{};
+};
+
 class DeploymentLog {
  public:
   DeploymentLog() = default;
@@ -42,14 +48,13 @@ class DeploymentLog {
   virtual Task<void> withdraw(std::vector<std::string> ids) = 0;
   /// Returns whether a resume would check any deployment.
   virtual bool has_deployments() const = 0;
-  /// Returns the content that the run's last change has left. It is empty if there is no such
-  /// change, if it is unfinished or withdrawn, or if a command may have replaced it since.
-  virtual std::string expected_content(const std::string& id) const = 0;
+  /// Describes the run's last change, unless it is unfinished or withdrawn.
+  virtual RecordedContent recorded_content(const std::string& id) const = 0;
 
   // For modules/rollback_rule.h. A rewind discards none of this, because it reverts nothing.
   /// Returns what record_revisions() last recorded for this deployment, or null.
   virtual Json revisions(const std::string& id) const = 0;
-  /// Unlike Call::remember(), this also works in a probe.
+  /// Secrets are stored by reference. Unlike Call::remember(), this also works in a probe.
   virtual void record_revisions(const std::string& id, const Json& revisions) = 0;
   /// Waits until everything that was recorded is durable.
   virtual Task<void> durable() = 0;
