@@ -40,7 +40,8 @@ struct RunChange {
   ObjectRevision good{};   ///< the last good revision before it
   ObjectRevision left{};   ///< the revision that it has created, if that is known
   State state = State::open;
-  Json detail = nullptr;  ///< for the module's rollback; must have no credentials of live objects
+  /// For the module's rollback. It must have no credentials of live objects.
+  Json detail = Json::object();
 
   /// Ends an open change. nullopt: it has created no revision.
   void close(std::optional<ObjectRevision> created);

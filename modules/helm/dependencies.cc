@@ -126,11 +126,12 @@ Task<std::optional<Error>> lock_conflict(Call& call, std::vector<ChartDependency
       const tool::Output shown = co_await tool::run(call, helm, std::move(show));
       const std::string version = kubectl::text_at(chart_document(shown.out, path), "/version");
       if (!locked.contains(exact_version(version))) {
-        co_return Error(Code::helm_chart,
-                        fmt::format("the chart's lock file has {} {}, but {} is version {}",
-                                    one.name, fmt::join(locked, " and "), path, version),
-                        fmt::format("run: helm dependency build {}; then runbook resume",
-                                    shell_word(chart.string())));
+        co_return std::make_optional<Error>(
+            Code::helm_chart,
+            fmt::format("the chart's lock file has {} {}, but {} is version {}", one.name,
+                        fmt::join(locked, " and "), path, version),
+            fmt::format("run: helm dependency build {}; then runbook resume",
+                        shell_word(chart.string())));
       }
     }
   }

@@ -29,9 +29,9 @@ void add_wait_options(std::vector<Option>& options) {
 void add_wait(const Call& call, int version, std::vector<std::string>& words) {
   const std::string wait = call.text("wait");
   if (version > 3) {
-    words.push_back(wait == "ready"    ? "--wait=watcher"
-                    : wait == "legacy" ? "--wait=legacy"
-                                       : "--wait=hookOnly");
+    words.emplace_back(wait == "ready"    ? "--wait=watcher"
+                       : wait == "legacy" ? "--wait=legacy"
+                                          : "--wait=hookOnly");
   } else if (wait != "no") {
     words.emplace_back("--wait");
   }

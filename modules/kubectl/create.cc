@@ -59,7 +59,7 @@ tool::Command secret_command(Call& call) {
 
 /// Returns a command whose dry run behaves as if the Secret had already been migrated.
 tool::Command as_if_migrated(tool::Command command, const SecretUpdate& update) {
-  if (!update.migration.is_null() && !update.has_conflict) {
+  if (!update.migration.empty() && !update.has_conflict) {
     command.arguments.emplace_back("--force-conflicts");
   }
   return command;
@@ -68,7 +68,7 @@ tool::Command as_if_migrated(tool::Command command, const SecretUpdate& update) 
 Task<Json> create_secret(Call& call) {
   tool::Command command = secret_command(call);
   const SecretUpdate update = co_await plan_secret_update(call, secret_object(call));
-  if (!update.migration.is_null()) {
+  if (!update.migration.empty()) {
     // If the server rejects the new data, the Secret must keep its annotation.
     co_await run(call, on_server_only(as_if_migrated(command, update)));
     tool::Command patch = command_of(call, {.name = "patch",
@@ -88,7 +88,7 @@ Task<Preview> preview_secret(Call& call) {
   const tool::Command command = secret_command(call);
   const SecretUpdate update = co_await plan_secret_update(call, secret_object(call));
   Preview preview = co_await preview_manifests(call, as_if_migrated(command, update));
-  if (!update.migration.is_null()) {
+  if (!update.migration.empty()) {
     preview.verdict = Preview::Verdict::change;
     add_note(preview, "removes the last-applied-configuration annotation");
   }

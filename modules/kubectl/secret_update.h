@@ -11,9 +11,9 @@ namespace runbook::kubectl {
 /// What kubectl.create_secret will do to the live Secret, besides setting its keys.
 struct SecretUpdate {
   std::vector<std::string> removed_keys;
-  /// A merge patch to send first, or null. It removes the last-applied annotation, into which the
-  /// server would copy the new values, and transfers the keys from client-side apply.
-  Json migration;
+  /// A merge patch to send first, unless empty. It removes the last-applied annotation, into which
+  /// the server would copy the new values, and transfers the keys from client-side apply.
+  Json migration = Json::object();
   bool has_conflict = false;  ///< after the migration, another manager owns a key that changes
 };
 
