@@ -39,7 +39,8 @@ const interrupted = (argument) => async (subject) => {
 const afterUninstall = (keepsHistory) => async (subject) => {
   await subject.project.sh(subject.uninstall(keepsHistory));
   const typo = `pcall(step, 'typo', function() error 'typo' end)`;
-  assert.match(await check(subject, [typo, ROLLBACK_STEP], 0, null), /stays at/);
+  // Without a history, the release cannot be told from a misspelled name.
+  assert.match(await check(subject, [typo, ROLLBACK_STEP], keepsHistory ? 0 : 1, null), keepsHistory ? /stays at/ : /does not exist/);
   assert.match(await check(subject, [changeStep('new'), ROLLBACK_STEP], 1, 'new'), /RB3304.*had\s+no\s+working/s);
 };
 
@@ -81,7 +82,7 @@ export const HELM_CASES = {
   async 'the rollback of a release that does not exist fails'(subject) {
     const typo = `step('typo', function() h:rollback 'ap' end)`;
     const steps = [changeStep('bad'), `pcall(step, 'check', function() fail 'unhealthy' end)`, typo];
-    assert.match(await check(subject, steps, 1, 'bad'), /release ap does not exist/);
+    assert.match(await check(subject, steps, 1, 'bad'), /release ap in namespace \S+ does not exist/);
   },
   async 'a pruned revision'(subject) {
     const prune = shellStep('prune', `${subject.kubectl} delete secret sh.helm.release.v1.app.v2`);

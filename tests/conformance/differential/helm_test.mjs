@@ -18,11 +18,10 @@ test('rollback sequences of Helm', async (t) => {
 
 test('rollback cases of Helm', async (t) => {
   const plane = await startControlPlane(t);
-  const pattern = new RegExp(process.env.CONFORMANCE_CASES ?? '');
   const cases = Object.entries({ ...SHARED_CASES, ...HELM_CASES }).map(([title, check]) => [title, (subject) => check(subject, plane)]);
   for (const [offset, [name, variant]] of variants.entries()) {
     // The seed selects one variant for each case.
-    const own = cases.filter(([title], index) => pattern.test(title) && (index + seed) % variants.length === offset);
+    const own = cases.filter((_, index) => (index + seed) % variants.length === offset);
     await t.test(`rollback cases of ${name}`, (inner) => checkCases(inner, Object.fromEntries(own), (owner) => helmSubject(owner, plane, variant)));
   }
 });

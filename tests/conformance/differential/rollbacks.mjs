@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { Random, seed } from '../../support/random.mjs';
 import { sampled } from '../../support/share.mjs';
 
+const SELECTED = new RegExp(process.env.CONFORMANCE_CASES ?? '');
 const SEEDED_SEQUENCES = 10;
 const KNOWN_SEQUENCES = [
   'change | step',
@@ -111,7 +112,7 @@ export async function compareRollbacks(t, kinds, newSubject) {
   const random = new Random(seed, t.name);
   const seeded = Array.from({ length: SEEDED_SEQUENCES }, () => seededSequence(random, kinds));
   const isSupported = (sequence) => sequence.split(' | ')[0].split(' ').every((event) => [...EVERY_TOOL, ...kinds].includes(event));
-  for (const sequence of sampled([...KNOWN_SEQUENCES.filter(isSupported), ...seeded])) {
+  for (const sequence of sampled([...KNOWN_SEQUENCES.filter(isSupported), ...seeded].filter((name) => SELECTED.test(name)))) {
     await t.test(`${t.name}: ${sequence}`, async (inner) => checkSequence(await newSubject(inner), sequence));
   }
 }
@@ -174,7 +175,7 @@ export const SHARED_CASES = {
 
 /** Runs a sample of these cases as subtests of `t`. */
 export async function checkCases(t, cases, newSubject) {
-  for (const [name, check] of sampled(Object.entries(cases))) {
+  for (const [name, check] of sampled(Object.entries(cases).filter(([title]) => SELECTED.test(title)))) {
     await t.test(`${t.name}: ${name}`, async (inner) => check(await newSubject(inner)));
   }
 }
