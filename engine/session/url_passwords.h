@@ -1,6 +1,6 @@
 #pragma once
-// A password in a URL that is not declared with param.url is no secret, so the recipe and its
-// commands get the whole URL. The password is only kept out of the journal and the output.
+// A URL that is not declared with param.url stays plain text, so the recipe and its commands get
+// the whole URL. Its password is masked in the journal and the output.
 
 #include <string>
 #include <vector>

@@ -24,7 +24,7 @@ function local_changes.claim(options)
   client.run(options, { 'config', CLAIM, run_start(options), idempotent = true })
 end
 
---- Returns whether the last git.clone has selected a ref, so that the clone's branch is no local change.
+--- Returns whether the last git.clone has selected a ref, so that the clone's branch is not a local change.
 --- @param options git.Options
 --- @return boolean
 function local_changes.has_selected_ref(options)

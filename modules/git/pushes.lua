@@ -138,7 +138,7 @@ end
 local completed = {}
 
 --- Returns the refspecs that were already superseded before the step first made this call. No earlier attempt can have
---- delivered those. An equal push that this attempt has completed is another call.
+--- delivered those. An identical push that this attempt has completed counts as a separate call.
 --- @param options git.Options
 --- @param remote string
 --- @param url string

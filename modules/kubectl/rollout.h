@@ -1,5 +1,5 @@
 #pragma once
-// What rollout_restart and rollout_undo share.
+// Helpers for rollout_restart and rollout_undo.
 
 #include <string_view>
 
