@@ -50,8 +50,10 @@ sampledTest('thirty-three services: one is killed, one is never healthy, the eng
 
   writeFileSync(local, '');
   const question = await machine.ends(machine.start('runbook resume'), 11);
-  assert.match(question, /RB1227 +teranode\/regtest2\/local\.env has changed[^;\n]*\n[^]*--from 'start blockchain' --yes/);
-  assert.doesNotMatch(await resumeFrom(machine, 'start blockchain'), /add plain =|have changed since the start/);
+  assert.match(question, /RB1227 +teranode\/regtest2\/local\.env has changed[^;\n]*\n/);
+  // A read counts for every command that is running, so the answer names the loop if its items have overlapped.
+  const [, step] = /--from '(start blockchain(?:\/regtest2)?)' --yes/.exec(question) ?? assert.fail(question);
+  assert.doesNotMatch(await resumeFrom(machine, step), /add plain =|have changed since the start/);
   const after = running(machine);
   const names = [1, 2, 3].flatMap((number) => flags.map((flag) => `regtest${number} ${flag}`));
   assert.deepEqual(Object.keys(after).sort(), names.sort());
