@@ -242,7 +242,7 @@ int resume_notifying(Context& context, Notifier& notifier) {
       open_store(project, is_dry_run ? OpenMode::read_only : OpenMode::read_write);
   std::optional<RunRow> passed_over;
   const RunRow row = run_to_resume(context, project, *store, passed_over);
-  options.seen = if_head_argument(context.arguments);
+  options.seen = expected_head(context.arguments, row);
   require_head(*store, row.id, options.seen);  // checked again under the lock
   resolve_step_titles(options, context, *store, &row);
   if (!is_unfinished(row) && !(options.from.empty() && options.rerun.empty())) {

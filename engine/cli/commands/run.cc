@@ -41,6 +41,7 @@
 #include "engine/session/admission.h"
 #include "engine/session/opened_run.h"
 #include "engine/session/repeated_command.h"
+#include "engine/session/stale_view.h"
 #include "engine/session/start_command.h"
 #include "engine/view/wording.h"
 
@@ -133,8 +134,10 @@ Choice choose_how_to_start(Context& context, const Project& project, Notifier& n
   const bool can_restart = rival.for_start(typed_environment(context.arguments)).can_restart &&
                            options.rerun.empty() &&
                            !(refusal && refusal->code == Code::secret_changed);
-  if (const Choice choice = ask_what_to_do(context, facts, state, resumed, refusal, can_restart);
-      choice != Choice::resume) {
+  const Choice choice = ask_what_to_do(context, facts, state, resumed, refusal, can_restart);
+  resumed.seen = state.last;
+  require_head(store, unfinished.id, resumed.seen);
+  if (choice != Choice::resume) {
     options.beside_others = choice == Choice::fresh;
     return choice;
   }

@@ -8,6 +8,7 @@
 #include "engine/cli/shared/cluster_options.h"
 #include "engine/cli/shared/confirmation.h"
 #include "engine/cli/shared/dry_run.h"
+#include "engine/cli/shared/if_head.h"
 #include "engine/cli/shared/notifier.h"
 #include "engine/cli/shared/repeated_calls.h"
 #include "engine/cli/shared/run_facts.h"
@@ -104,6 +105,7 @@ int undo_notifying(Context& context, Notifier& notifier) {
   const RunRow row = choose_run_to_change(*store, project, arguments.text("run"));
   check_mocks(*store, row.id, arguments.has("mocks"), "undo");
   refuse_driven(*store, row.id);
+  options.seen = expected_head(arguments, row);
   resolve_step_titles(options, context, *store, &row);
   const RunState state = read_run_state(*store, row.id);
   show_secret_names(context, project, row.id, state);

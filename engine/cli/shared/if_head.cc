@@ -4,6 +4,7 @@
 #include <string>
 
 #include "engine/base/error.h"
+#include "engine/cli/shared/terminal.h"
 
 namespace runbook {
 
@@ -19,6 +20,11 @@ Sequence if_head_argument(const Arguments& arguments) {
                 "pass the number of events that runbook show prints");
   }
   return head;
+}
+
+Sequence expected_head(const Arguments& arguments, const RunRow& row) {
+  const Sequence given = if_head_argument(arguments);
+  return given == 0 && can_ask(arguments) ? row.head : given;
 }
 
 }  // namespace runbook
