@@ -36,7 +36,8 @@ class BaselineScan {
                 .is_secret = known != nullptr && known->is_secret,
                 .is_open = !is_tracked && S_ISREG(status.st_mode) && is_open(name),
                 .replaced = known == nullptr ? "" : known->replaced};
-    if (!use.needs_content(is_tracked)) {
+    // A link that a step has read through may now lead to a file that no step has read.
+    if (!use.needs_content(is_tracked) && !S_ISLNK(status.st_mode)) {
       return file;
     }
     const std::optional<struct stat> log = write_ahead_log(name, status, use);

@@ -61,6 +61,9 @@ describe('a resume asks, and one printed command gets past', { concurrency: 2 },
       before: `echo old >${OUTSIDE}`, steps: "step('use', function() fs.read(env 'OUTSIDE') end)", change: `echo new >${OUTSIDE}`, finding: /\.outside has changed/,
     },
     'a link that points to another file': { before: 'ln -s conf link.log', steps: use('cat link.log'), change: 'ln -sf site/a link.log', finding: /link\.log has changed since "use" read/ },
+    'an ignored link in a listed directory': {
+      before: 'ln -s conf link.log', steps: use('ls; cat link.log'), change: 'ln -sf site/a link.log', finding: /link\.log has changed since "use" read/,
+    },
     'a link that points to another directory': {
       before: 'cp -r site bin/site; ln -s site link.log', steps: use('cat link.log/a'), change: 'ln -sfn bin/site link.log', finding: /link\.log has changed since "use" read/,
     },
