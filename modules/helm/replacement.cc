@@ -45,9 +45,34 @@ Json compared_template(const Json& workload, const Json& wanted) {
   return compared;
 }
 
-/// A dry run of the manifest has passed the same defaults and webhooks as the live object.
-Task<std::set<std::string>> compare_with_dry_run(Call& call, Json record, Json workloads) {
+/// Returns the objects after the defaults and webhooks that the live ones have passed.
+Task<kubectl::ObjectsByName> dry_run(Call& call, Json objects) {
+  constexpr const char* kWithoutSchemas = "--validate=ignore";  // kubectl would download them all
+  tool::Command apply = apply_command(call, objects, true, true);
+  apply.arguments.emplace_back(kWithoutSchemas);
+  try {
+    co_return co_await kubectl::read_objects(call, std::move(apply));
+  } catch (const Error& error) {
+    if (error.transient) {
+      throw;
+    }
+    call.log(Stream::err, error.message);
+  }
+  // A server-side apply rejects some objects that helm 3 accepts, such as one with a repeated
+  // variable. An update accepts them, but it also drops the fields that others have added.
+  const Json list{{"apiVersion", "v1"}, {"kind", "List"}, {"items", std::move(objects)}};
+  tool::Command update =
+      kubectl_with_input(call, {"replace", "--dry-run=server", kWithoutSchemas}, dump_json(list));
+  co_return co_await kubectl::read_objects(call, std::move(update));
+}
+
+}  // namespace
+
+Task<std::set<std::string>> modified_workloads(Call& call, Json record, Json workloads) {
   std::set<std::string> modified;
+  if (workloads.empty()) {
+    co_return modified;
+  }
   kubectl::ObjectsByName live;
   for (const Json& workload : workloads) {
     live[kubectl::full_name_of(workload)] = workload;
@@ -59,9 +84,7 @@ Task<std::set<std::string>> compare_with_dry_run(Call& call, Json record, Json w
   if (wanted.empty()) {
     co_return modified;
   }
-  tool::Command apply = apply_command(call, without_nulls(wanted), true, true);
-  apply.arguments.emplace_back("--validate=ignore");  // kubectl would download every schema
-  kubectl::ObjectsByName applied = co_await kubectl::read_objects(call, std::move(apply));
+  kubectl::ObjectsByName applied = co_await dry_run(call, without_nulls(wanted));
   for (const Json& object : wanted) {
     const std::string name = kubectl::full_name_of(object);
     if (compared_template(applied[name], object) != compared_template(live[name], object)) {
@@ -69,23 +92,6 @@ Task<std::set<std::string>> compare_with_dry_run(Call& call, Json record, Json w
     }
   }
   co_return modified;
-}
-
-}  // namespace
-
-Task<std::set<std::string>> modified_workloads(Call& call, Json record, Json workloads) {
-  if (workloads.empty()) {
-    co_return std::set<std::string>();
-  }
-  try {
-    co_return co_await compare_with_dry_run(call, std::move(record), std::move(workloads));
-  } catch (const Error& error) {  // helm 3 accepts objects that a server-side apply rejects
-    if (error.transient) {
-      throw;
-    }
-    call.log(Stream::err, "cannot compare the workloads with the release: " + error.message);
-  }
-  co_return std::set<std::string>();
 }
 
 Task<std::string> replacement_of(Call& call, ReleaseState state, Revision own, Json record,

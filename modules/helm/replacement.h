@@ -18,8 +18,8 @@ Task<std::string> replacement_of(Call& call, ReleaseState state, Revision own, J
                                  std::optional<Json> before);
 
 /// Returns the live `workloads` whose pod template differs from the record's manifest, such as
-/// "Deployment/web". Defaults, webhooks and restarts are no difference. Throws only transient
-/// errors.
+/// "Deployment/web". Defaults, webhooks and restarts are no difference. Throws if the cluster
+/// rejects the dry run, because the answer is then unknown.
 Task<std::set<std::string>> modified_workloads(Call& call, Json record, Json workloads);
 
 }  // namespace runbook::helm

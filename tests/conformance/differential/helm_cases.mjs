@@ -142,6 +142,16 @@ export const HELM_CASES = {
     const hotfix = shellStep('hotfix', `${subject.kubectl} set image deployment/web web=hotfix; ${subject.settle}`);
     assert.match(await check(subject, [changeStep('bad'), hotfix, ROLLBACK_STEP], 1, 'hotfix'), /RB3107.*Deployment\/web.*revision\s+=\s+2/s);
   },
+  async 'a chart that a server-side apply rejects is compared too'(subject) {
+    const { project, kubectl, settle } = subject;
+    await project.sh(`sed -i 's/resources:/env: [{name: TWICE}, {name: TWICE}], &/' chart/templates/web.yaml`);
+    const lenient = `step('bad', function()
+      h:upgrade { 'app', './chart', values = { image = 'bad' }, flags = ${subject.clientSideFlags} }
+    end)`;
+    await check(subject, [lenient, ROLLBACK_STEP], 0, 'good');
+    const hotfix = shellStep('hotfix', `${kubectl} set image deployment/web web=hotfix; ${settle}`);
+    assert.match(await check(subject, [lenient, hotfix, ROLLBACK_STEP], 1, 'hotfix'), /RB3107.*Deployment\/web/s);
+  },
   async 'a rollback follows a rollout undo'(subject) {
     const undo = shellStep('rollout undo', `${subject.kubectl} rollout undo deployment/web; ${subject.settle}`);
     await check(subject, [changeStep('bad'), undo, ROLLBACK_STEP], 0, 'good');

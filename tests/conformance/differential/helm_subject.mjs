@@ -70,6 +70,7 @@ export async function helmSubject(owner, plane, { program, isClientSide, keepsHi
     `step('${release}', function() require('fs').write('colleague', [=[${command}]=]) deploy '${release}' end)`;
   return {
     project, helm, kubectl, settle, start, uninstall, changeDuring,
+    clientSideFlags: program === 'helm' ? "{ ['server-side'] = 'false' }" : '{}',
     admit: `kubectl label node kwok ${project.id}=open`,
     live: () => servedImages(project, kubectl),
     // Helm rejects an upgrade while another is pending, so the colleague rolls back first.
