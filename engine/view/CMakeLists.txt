@@ -7,4 +7,5 @@ runbook_library(runbook_view HOT
           formats/github_summary.cc formats/github.cc job_status.cc formats/jsonl.cc formats/quiet.cc formats/tree_screen.cc
           run_page.cc run_json.cc progress_lines.cc remaining_changes.cc
           context_rows.cc diff_colors.cc errors/stop_reason.cc schedule_table.cc step_table.cc
-  LINK runbook_advice)
+  LINK runbook_advice
+  PRIVATE dependency_utf8proc)

@@ -1,7 +1,8 @@
 #include "engine/view/text_width.h"
 
 #include <algorithm>
-#include <cstdint>
+
+#include <utf8proc.h>
 
 #include "engine/base/text/shown_text.h"
 #include "engine/base/text/utf8.h"
@@ -10,50 +11,21 @@ namespace runbook {
 
 namespace {
 
-struct Range {
-  std::uint32_t first, last;
+struct ScreenCharacter {
+  std::size_t bytes = 1;
+  std::size_t columns = 1;
 };
-// Unicode 15, the blocks that occur in names and output; the exact tables change every year.
-constexpr Range kNoColumns[] = {{0x0300, 0x036f}, {0x0483, 0x0489}, {0x0591, 0x05bd},
-                                {0x064b, 0x065f}, {0x0e31, 0x0e31}, {0x0e34, 0x0e3a},
-                                {0x200b, 0x200f}, {0x202a, 0x202e}, {0x2060, 0x2064},
-                                {0x20d0, 0x20ff}, {0xfe00, 0xfe0f}, {0xfeff, 0xfeff}};
-constexpr Range kTwoColumns[] = {
-    {0x1100, 0x115f},   {0x231a, 0x231b},   {0x23e9, 0x23ec},   {0x26a1, 0x26a1},  {0x2705, 0x2705},
-    {0x2728, 0x2728},   {0x274c, 0x274c},   {0x2b50, 0x2b50},   {0x2e80, 0x303e},  {0x3041, 0xa4cf},
-    {0xac00, 0xd7a3},   {0xf900, 0xfaff},   {0xfe30, 0xfe6f},   {0xff00, 0xff60},  {0xffe0, 0xffe6},
-    {0x1f300, 0x1f64f}, {0x1f680, 0x1f6ff}, {0x1f900, 0x1f9ff}, {0x20000, 0x3fffd}};
 
-template <std::size_t N>
-bool is_in(const Range (&ranges)[N], std::uint32_t code) {
-  return std::any_of(std::begin(ranges), std::end(ranges), [code](const Range& range) {
-    return code >= range.first && code <= range.last;
-  });
-}
-
-/// Bytes of the character that begins with `lead`.
-std::size_t character_bytes(char lead) {
-  const auto byte = static_cast<unsigned char>(lead);
-  return byte < 0x80 ? 1 : byte < 0xe0 ? 2 : byte < 0xf0 ? 3 : 4;
-}
-
-std::uint32_t decode(std::string_view character) {
-  auto code = static_cast<std::uint32_t>(static_cast<unsigned char>(character.front()));
-  if (character.size() > 1) {
-    code &= 0x7fU >> character.size();
+/// A byte that is not UTF-8 takes one column, as does each ASCII character.
+ScreenCharacter first_character(std::string_view text) {
+  utf8proc_int32_t code_point = 0;
+  const auto bytes = utf8proc_iterate(reinterpret_cast<const utf8proc_uint8_t*>(text.data()),
+                                      static_cast<utf8proc_ssize_t>(text.size()), &code_point);
+  if (bytes <= 1) {
+    return {};
   }
-  for (const char c : character.substr(1)) {
-    code = (code << 6U) | (static_cast<unsigned char>(c) & 0x3fU);
-  }
-  return code;
-}
-
-std::size_t columns_of(std::string_view character) {
-  if (character.size() == 1) {
-    return 1;
-  }
-  const std::uint32_t code = decode(character);
-  return is_in(kNoColumns, code) ? 0 : is_in(kTwoColumns, code) ? 2 : 1;
+  return {static_cast<std::size_t>(bytes),
+          static_cast<std::size_t>(utf8proc_charwidth(code_point))};
 }
 
 bool is_ascii(std::string_view text) {
@@ -75,12 +47,12 @@ std::size_t fitting_bytes(std::string_view text, std::size_t columns) {
   std::size_t used = 0;
   std::size_t at = 0;
   while (at < text.size()) {
-    const std::size_t bytes = character_bytes(text[at]);
-    used += columns_of(text.substr(at, bytes));
+    const ScreenCharacter character = first_character(text.substr(at));
+    used += character.columns;
     if (used > columns) {
       break;
     }
-    at += bytes;
+    at += character.bytes;
   }
   return at;
 }
@@ -92,10 +64,10 @@ std::size_t text_columns(std::string_view text) {
     return text.size();
   }
   std::size_t columns = 0;
-  for (std::size_t at = 0; at < text.size();) {
-    const std::size_t bytes = character_bytes(text[at]);
-    columns += columns_of(text.substr(at, bytes));
-    at += bytes;
+  while (!text.empty()) {
+    const ScreenCharacter character = first_character(text);
+    columns += character.columns;
+    text.remove_prefix(character.bytes);
   }
   return columns;
 }
@@ -122,9 +94,9 @@ std::string screen_text(std::string_view text, bool unicode) {
     return line;
   }
   std::string clean;
-  for (std::size_t at = 0; at < line.size();) {
-    const std::string_view character = std::string_view(line).substr(at, character_bytes(line[at]));
-    at += character.size();
+  for (std::string_view rest = line; !rest.empty();) {
+    const std::string_view character = rest.substr(0, first_character(rest).bytes);
+    rest.remove_prefix(character.size());
     if (character.size() > 1 && !unicode) {
       clean += '?';
     } else if (!has_control_character(character)) {
@@ -170,9 +142,9 @@ std::string_view first_columns(std::string_view text, std::size_t columns) {
 std::string_view last_columns(std::string_view text, std::size_t columns) {
   std::size_t left = text_columns(text);
   while (left > columns) {
-    const std::size_t bytes = character_bytes(text.front());
-    left -= columns_of(text.substr(0, bytes));
-    text.remove_prefix(std::min(bytes, text.size()));
+    const ScreenCharacter character = first_character(text);
+    left -= character.columns;
+    text.remove_prefix(character.bytes);
   }
   return text;
 }

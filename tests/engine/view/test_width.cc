@@ -10,6 +10,9 @@ TEST_CASE("the width of text counts columns, not bytes", "[view]") {
   CHECK(text_columns("日本") == 4);
   CHECK(text_columns("e\u0301") == 1);
   CHECK(text_columns("🚀") == 2);
+  CHECK(text_columns("🟢") == 2);
+  CHECK(text_columns("❗⏳") == 4);
+  CHECK(text_columns("a\xff") == 2);
 }
 
 TEST_CASE("text for a screen steers nothing and is valid UTF-8", "[view]") {
