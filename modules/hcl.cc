@@ -6,6 +6,7 @@
 #include <cctype>
 
 #include "engine/base/formats/hcl_text.h"
+#include "engine/base/text/byte_order_mark.h"
 #include "engine/base/text/utf8.h"
 
 namespace runbook {
@@ -164,10 +165,7 @@ bool hcl_calls_any(std::string_view source, std::initializer_list<std::string_vi
 }
 
 std::vector<HclItem> hcl_items(std::string_view source) {
-  if (constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
-      source.starts_with(kByteOrderMark)) {
-    source.remove_prefix(kByteOrderMark.size());
-  }
+  source = without_byte_order_mark(source);
   std::vector<HclItem> items;
   for (source = trimmed(source); !source.empty(); source = trimmed(source)) {
     if (source.starts_with('#') || source.starts_with("//") || source.starts_with("/*")) {

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "engine/base/fs/file.h"
+#include "engine/base/text/byte_order_mark.h"
 #include "engine/check/analyser.h"
 #include "engine/check/parameter_annotations.h"
 #include "engine/check/words.h"
@@ -122,7 +123,7 @@ struct Checker::Impl {
           add_declared(file.name, file.path, file.text, program);
         }
       }
-      program.files[file.path] = std::move(file.text);
+      program.files[file.path] = without_byte_order_mark(file.text);
     }
     for (const std::string& name : without_library) {
       add_module(name, program);

@@ -58,11 +58,10 @@ function File:is_ignored(tree)
 end
 
 --- @param path string
---- @param text string
+--- @param text string without a byte-order mark
 --- @return File
 --- @return table? problem { msg, line, offset } of the syntax
 return function(path, text)
-  text = text:gsub('^\239\187\191', '') -- LuaJIT skips a byte order mark too
   local file = setmetatable({ path = path, text = text, line_offsets = {}, comment_lines = {} }, File)
   local ok, tree, comments = pcall(parser.parse, setmetatable({ text = text }, Bytes), file.line_offsets)
   if not ok then

@@ -2,19 +2,19 @@
 
 #include <algorithm>
 #include <string>
-#include <utility>
 #include <vector>
 
+#include "engine/base/text/byte_order_mark.h"
 #include "engine/recipe/libraries.h"
 
 namespace runbook {
 
 ProgramText recipe_sources(const std::filesystem::path& root, const std::filesystem::path& recipe) {
-  std::vector<lua::SourceFile> files = recipe_and_libraries(root, recipe);
+  const std::vector<lua::SourceFile> files = recipe_and_libraries(root, recipe);
   ProgramText program;
   program.recipe = files.front().path;
-  for (lua::SourceFile& file : files) {
-    program.files.emplace(file.path, std::move(file.text));
+  for (const lua::SourceFile& file : files) {
+    program.files.emplace(file.path, without_byte_order_mark(file.text));
   }
   return program;
 }

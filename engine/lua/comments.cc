@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <optional>
 
+#include "engine/base/text/byte_order_mark.h"
+
 namespace runbook {
 namespace {
 
@@ -101,8 +103,7 @@ bool read_fact(std::string_view line, Annotations& into) {
 std::vector<LuaComment> lua_comments(std::string_view lua) {
   std::vector<LuaComment> blocks;
   bool open = false;
-  constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
-  lua.remove_prefix(lua.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0);
+  lua = without_byte_order_mark(lua);
   for (int number = 1; !lua.empty(); ++number) {
     const std::size_t end = std::min(lua.find('\n'), lua.size() - 1);
     std::string_view line = lua.substr(0, lua[end] == '\n' ? end : end + 1);

@@ -61,7 +61,7 @@ function flags.env_files(list)
     if not fs.exists(path) then
       return nil
     end
-    for line in fs.read(path):gsub('^\239\187\191', ''):gmatch '[^\n]+' do
+    for line in fs.text(path):gmatch '[^\n]+' do
       local name, value = line:match '^%s*([^#=%s][^=]*)=(.-)\r?$'
       if name then
         variables[name], inherited[name] = value, false

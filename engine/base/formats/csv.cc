@@ -11,6 +11,7 @@
 
 #include "engine/base/error.h"
 #include "engine/base/parse_budget.h"
+#include "engine/base/text/byte_order_mark.h"
 #include "engine/base/text/utf8.h"
 
 namespace runbook {
@@ -208,7 +209,7 @@ void check_names(const Row& names, std::string_view what) {
 
 /// Joined files can have a byte-order mark before each header.
 bool repeats_header(const Row& row, const Row& names) {
-  return (row.cells[0] == names.cells[0] || row.cells[0] == "\xEF\xBB\xBF" + names.cells[0]) &&
+  return without_byte_order_mark(row.cells[0]) == names.cells[0] &&
          std::equal(row.cells.begin() + 1, row.cells.end(), names.cells.begin() + 1);
 }
 

@@ -13,6 +13,7 @@
 #include "engine/base/formats/value_path.h"
 #include "engine/base/formats/yaml_reader.h"
 #include "engine/base/formats/yaml_writer.h"
+#include "engine/base/text/byte_order_mark.h"
 
 namespace runbook {
 namespace {
@@ -40,7 +41,7 @@ std::string apply_splice(std::string_view text, const TextSplice& splice) {
 
 /// Removes a byte order mark from the text, and returns it.
 std::string take_order_mark(std::string_view& text) {
-  std::string mark(text.substr(0, text.starts_with("\xef\xbb\xbf") ? 3 : 0));
+  std::string mark(text.substr(0, text.size() - without_byte_order_mark(text).size()));
   text.remove_prefix(mark.size());
   return mark;
 }

@@ -22,6 +22,7 @@
 #include "engine/base/fs/text_file.h"
 #include "engine/base/input_size.h"
 #include "engine/base/parse_budget.h"
+#include "engine/base/text/byte_order_mark.h"
 #include "engine/base/verbatim_scalar.h"
 
 namespace runbook {
@@ -321,9 +322,7 @@ std::vector<Json> read_documents(std::string_view text, std::string_view what, Y
                                  bool is_verbatim) {
   check_input_size(text, what, Code::yaml_invalid);
   yaml_input::check_bytes(text, what);
-  if (text.starts_with("\xef\xbb\xbf")) {
-    text.remove_prefix(3);  // yaml-cpp does not count it
-  }
+  text = without_byte_order_mark(text);  // yaml-cpp does not count it
   const std::string_view marker = yaml_input::document_marker_for(text);
   std::string marked;
   if (!marker.empty()) {

@@ -1,58 +1,53 @@
 #include "engine/base/fs/text_file.h"
 
 #include <fmt/format.h>
+#include <iconv.h>
 
 #include <algorithm>
-#include <optional>
+#include <cstdint>
+#include <utility>
 
 #include "engine/base/error.h"
 #include "engine/base/fs/file.h"
+#include "engine/base/text/byte_order_mark.h"
 #include "engine/base/text/utf8.h"
 
 namespace runbook {
 
 namespace {
 
-constexpr std::string_view kUtf8Mark = "\xEF\xBB\xBF";
-constexpr std::string_view kLittleEndianMark = "\xFF\xFE";
-constexpr std::string_view kBigEndianMark = "\xFE\xFF";
+[[noreturn]] void refuse_text(std::string_view what, std::string_view problem) {
+  refuse(Code::encoding_invalid, fmt::format("{}: {}", what, problem), {}, {{"reason", problem}});
+}
 
-/// nullopt if it is none: an odd byte, or half of a surrogate pair.
-std::optional<std::string> from_utf16(std::string_view bytes, bool little_endian) {
-  if (bytes.size() % 2 != 0) {
-    return std::nullopt;
+/// iconv takes the byte order from the mark, and removes it.
+std::string from_utf16(std::string bytes, std::string_view what) {
+  std::string text(bytes.size() / 2 * 3, '\0');
+  iconv_t converter = ::iconv_open("UTF-8", "UTF-16");
+  if (reinterpret_cast<std::intptr_t>(converter) == -1) {
+    refuse_text(what, "this system's iconv cannot convert UTF-16; save the file as UTF-8");
   }
-  const auto unit = [&](std::size_t at) -> std::uint32_t {
-    const std::uint32_t first = static_cast<unsigned char>(bytes[at]);
-    const std::uint32_t second = static_cast<unsigned char>(bytes[at + 1]);
-    return little_endian ? first | second << 8U : second | first << 8U;
-  };
-  std::string text;
-  for (std::size_t at = 0; at < bytes.size(); at += 2) {
-    std::uint32_t code_point = unit(at);
-    if (code_point >= 0xD800 && code_point < 0xE000) {
-      const std::uint32_t low = at + 2 < bytes.size() ? unit(at + 2) : 0;
-      if (code_point >= 0xDC00 || low < 0xDC00 || low >= 0xE000) {
-        return std::nullopt;
-      }
-      code_point = 0x10000 + ((code_point - 0xD800) << 10U) + (low - 0xDC00);
-      at += 2;
-    }
-    append_utf8(text, code_point);
+  char* input = bytes.data();
+  char* output = text.data();
+  std::size_t unread = bytes.size();
+  std::size_t unused = text.size();
+  ::iconv(converter, &input, &unread, &output, &unused);
+  ::iconv_close(converter);
+  if (unread != 0) {
+    refuse_text(what,
+                "starts with a UTF-16 byte-order mark, but is not valid UTF-16; save the file as "
+                "UTF-8");
   }
+  text.resize(text.size() - unused);
   return text;
 }
 
-/// Without its mark, and from UTF-16 where the mark says so; what is no text stays as it is.
-std::string unmarked(std::string bytes) {
-  if (bytes.starts_with(kUtf8Mark)) {
-    return bytes.substr(kUtf8Mark.size());
+/// Removes a byte-order mark, and converts the text if the mark is that of UTF-16.
+std::string unmarked(std::string bytes, std::string_view what) {
+  if (bytes.starts_with("\xFF\xFE") || bytes.starts_with("\xFE\xFF")) {
+    return from_utf16(std::move(bytes), what);
   }
-  const bool little_endian = bytes.starts_with(kLittleEndianMark);
-  if (little_endian || bytes.starts_with(kBigEndianMark)) {
-    const std::string_view units = std::string_view(bytes).substr(kLittleEndianMark.size());
-    return from_utf16(units, little_endian).value_or(bytes);
-  }
+  bytes.erase(0, bytes.size() - without_byte_order_mark(bytes).size());
   return bytes;
 }
 
@@ -87,9 +82,9 @@ void unify_line_ends(std::string& text) {
 }  // namespace
 
 std::string decoded_text(std::string bytes, std::string_view what) {
-  std::string text = unmarked(std::move(bytes));
+  std::string text = unmarked(std::move(bytes), what);
   if (const std::string problem = problem_of(text); !problem.empty()) {
-    refuse(Code::encoding_invalid, fmt::format("{}: {}", what, problem), {}, {{"reason", problem}});
+    refuse_text(what, problem);
   }
   return text;
 }
@@ -128,7 +123,7 @@ std::string without_line_end(std::string value) {
 }
 
 std::string value_in_file(std::string bytes) {
-  return without_line_end(unmarked(std::move(bytes)));
+  return without_line_end(unmarked(std::move(bytes), "the file with the value"));
 }
 
 }  // namespace runbook

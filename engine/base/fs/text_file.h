@@ -30,7 +30,8 @@ std::string_view left_from_page(std::string_view text, std::size_t line);
 std::string without_line_end(std::string value);
 
 /// Returns the value of a file that holds nothing else: without_line_end(), and as UTF-8 without a
-/// byte-order mark. What is no text stays as it is: this never fails.
+/// byte-order mark. Other bytes stay as they are. Throws Error(encoding_invalid) if the mark of
+/// UTF-16 is not followed by valid UTF-16.
 std::string value_in_file(std::string bytes);
 
 }  // namespace runbook

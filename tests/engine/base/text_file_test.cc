@@ -48,6 +48,17 @@ TEST_CASE("A value in a file of its own has no line end, but several lines keep 
   }
   CHECK(value_in_file(in_utf16("0xabc\r\n")) == "0xabc");
   CHECK(value_in_file("BEGIN\nkey\nEND\n") == "BEGIN\nkey\nEND\n");
-  CHECK(value_in_file("\xFF\xFE\x01") == "\xFF\xFE\x01");
+  CHECK(value_in_file("\xFF\x01\xFE") == "\xFF\x01\xFE");
   CHECK(without_line_end("\n").empty());
+}
+
+TEST_CASE("Damaged UTF-16 is an error, also in the file of a value", "[text_file]") {
+  const std::string whole = in_utf16("key 🚀");
+  for (const std::size_t lost : {1U, 2U, 3U}) {
+    const std::string cut = whole.substr(0, whole.size() - lost);
+    CHECK_THAT(encoding_problem(cut), ContainsSubstring("is not valid UTF-16"));
+    expect_error(Code::encoding_invalid, [&] { value_in_file(cut); });
+  }
+  CHECK(value_in_file(in_utf16("")).empty());
+  CHECK(value_in_file(in_utf16("日本語")) == "日本語");
 }
