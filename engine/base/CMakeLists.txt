@@ -12,7 +12,7 @@ endforeach()
 runbook_embed(error_page_source error_page_files ${CMAKE_CURRENT_SOURCE_DIR}/errors ${pages})
 
 runbook_library(runbook_base HOT
-  SOURCES numbers/bigint.cc clock.cc duration.cc numbers/eip55.cc error.cc fs/file.cc numbers/hash.cc id.cc json.cc numbers/keccak.cc text/normal_form.cc
+  SOURCES numbers/bigint.cc clock.cc duration.cc numbers/eip55.cc error.cc fs/file.cc fs/glob.cc numbers/hash.cc id.cc json.cc numbers/keccak.cc text/normal_form.cc
     path.cc session_masking.cc numbers/sha256_stream.cc text/shown_text.cc text/utf8.cc text/valid_text.cc ${error_page_source} secrets/form_index.cc
     secrets/form_search.cc secrets/pattern_set.cc secrets/redactor.cc secrets/secret.cc
     secrets/secret_forms.cc secrets/unescaped_text.cc secrets/mask.cc
@@ -27,6 +27,4 @@ runbook_library(runbook_base HOT
     formats/yaml_reader.cc formats/yaml_scalar.cc formats/source_tree.cc formats/text_edit.cc formats/value_path.cc
     formats/yaml_writer.cc formats/written_values.cc secrets/secret_file.cc secrets/url_logins.cc
   LINK dependency_json dependency_fmt
-  PRIVATE dependency_boost dependency_openssl dependency_spdlog dependency_utf8proc dependency_yaml dependency_toml)
-set_source_files_properties(numbers/keccak.cc PROPERTIES SKIP_PRECOMPILE_HEADERS ON COMPILE_OPTIONS
-  "-O3;$<$<CXX_COMPILER_ID:GNU>:-funroll-all-loops>")
+  PRIVATE dependency_boost dependency_cryptopp dependency_openssl dependency_spdlog dependency_utf8proc dependency_yaml dependency_toml)

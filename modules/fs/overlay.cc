@@ -1,7 +1,6 @@
 #include "modules/fs/overlay.h"
 
 #include <fmt/format.h>
-#include <fnmatch.h>
 #include <sys/stat.h>
 
 #include <algorithm>
@@ -11,6 +10,7 @@
 #include <set>
 
 #include "engine/base/fs/file.h"
+#include "engine/base/fs/glob.h"
 #include "modules/fs/look.h"
 
 namespace runbook::files {
@@ -76,79 +76,6 @@ int directory_error(const Resolved& found) {
   }
   return found.node.type == Node::Type::absent ? ENOENT : ENOTDIR;
 }
-
-/// Matches like glob_files(), which can only read the disk.
-class OverlayGlob {
- public:
-  OverlayGlob(const Overlay& overlay, fs::path root, const fs::path& pattern)
-      : overlay_(overlay), root_(std::move(root)) {
-    for (const fs::path& part : pattern.relative_path()) {
-      const bool is_repeated = part == "**" && !parts_.empty() && parts_.back() == "**";
-      if (!part.empty() && part != "." && !is_repeated) {
-        parts_.push_back(part.string());
-      }
-    }
-  }
-
-  std::vector<std::string> matches() {
-    if (!parts_.empty()) {
-      visit("", 0);
-    }
-    return {found_.begin(), found_.end()};
-  }
-
- private:
-  Node::Type type_at(const fs::path& path, Follow follow) const {
-    return overlay_.resolve(root_ / path, follow).node.type;
-  }
-
-  void visit(const fs::path& path, std::size_t index) {
-    if (index == parts_.size()) {
-      if (type_at(path, Follow::no) != Node::Type::absent) {
-        found_.insert(path.string());
-      }
-      return;
-    }
-    if (type_at(path, Follow::yes) != Node::Type::directory) {
-      return;
-    }
-    const std::string& part = parts_[index];
-    if (part == "**") {
-      visit_any_depth(path, index);
-    } else if (part.find_first_of("*?[\\") == std::string::npos) {
-      visit(path / part, index + 1);
-    } else {
-      for (const std::string& name : overlay_.list(root_ / path)) {
-        if (::fnmatch(part.c_str(), name.c_str(), FNM_PERIOD) == 0) {
-          visit(path / name, index + 1);
-        }
-      }
-    }
-  }
-
-  void visit_any_depth(const fs::path& directory, std::size_t index) {
-    const bool is_last = index + 1 == parts_.size();
-    if (!is_last) {
-      visit(directory, index + 1);
-    }
-    for (const std::string& name : overlay_.list(root_ / directory)) {
-      if (name.starts_with('.')) {
-        continue;
-      }
-      if (is_last) {
-        found_.insert((directory / name).string());
-      }
-      if (type_at(directory / name, Follow::no) == Node::Type::directory) {
-        visit(directory / name, index);
-      }
-    }
-  }
-
-  const Overlay& overlay_;
-  fs::path root_;
-  std::vector<std::string> parts_;
-  std::set<std::string> found_;
-};
 
 /// Adds the files that skipped commands would have written. Like downloads, they have no content.
 void add_streamed_files(Simulation& simulation, SharedOverlay& shared) {
@@ -319,7 +246,17 @@ std::vector<std::string> Overlay::glob(const fs::path& root, std::string_view pa
   if (nodes_.empty()) {
     return glob_files(root, pattern);
   }
-  return OverlayGlob(*this, root, pattern).matches();
+  const auto type = [this](const fs::path& path, bool follows_link) {
+    const Node::Type found = resolve(path, follows_link ? Follow::yes : Follow::no).node.type;
+    if (found == Node::Type::directory) {
+      return GlobTree::Type::directory;
+    }
+    return found == Node::Type::absent ? GlobTree::Type::absent : GlobTree::Type::other;
+  };
+  const auto names = [this, type](const fs::path& path) {
+    return type(path, true) == GlobTree::Type::directory ? list(path) : std::vector<std::string>();
+  };
+  return glob_in({.names = names, .type = type}, root, pattern);
 }
 
 Task<void> with_overlay(Call& call, std::function<void(Overlay&)> work) {

@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <fnmatch.h>
 #include <sys/stat.h>
 #include <sys/vfs.h>
 #include <unistd.h>
@@ -11,11 +10,11 @@
 #include <cerrno>
 #include <memory>
 #include <optional>
-#include <set>
 #include <system_error>
 
 #include "engine/base/error.h"
 #include "engine/base/fs/file_replacement.h"
+#include "engine/base/fs/glob.h"
 #include "engine/base/id.h"
 
 namespace runbook {
@@ -91,103 +90,29 @@ void write_synced(int fd, std::string_view content, int mode, const fs::path& pa
   }
 }
 
-bool has_wildcard(std::string_view part) {
-  return part.find_first_of("*?[\\") != std::string_view::npos;
+/// Returns no names if it is not a directory. An unreadable one would make a glob's result wrong.
+std::vector<std::string> names_on_disk(const fs::path& directory) {
+  std::error_code failed;
+  std::vector<std::string> names;
+  for (fs::directory_iterator next(directory, failed), end; !failed && next != end;
+       next.increment(failed)) {
+    names.push_back(next->path().filename());
+  }
+  if (failed && failed.value() != ENOENT && failed.value() != ENOTDIR) {
+    fail(Code::file_unreadable, directory, "listing", failed.value());
+  }
+  return names;
 }
 
-/// Walks only the folders the pattern can reach. Like a shell: * and ** pass over hidden names, and
-/// ** does not follow links to folders.
-class Glob {
- public:
-  Glob(fs::path root, std::string_view pattern) : root_(std::move(root)) {
-    while (!pattern.empty()) {
-      const auto slash = pattern.find('/');
-      const std::string_view part = pattern.substr(0, slash);
-      pattern = slash == std::string_view::npos ? std::string_view() : pattern.substr(slash + 1);
-      const bool repeated = part == "**" && !parts_.empty() && parts_.back() == "**";
-      if (!part.empty() && part != "." && !repeated) {
-        parts_.emplace_back(part);
-      }
-    }
+GlobTree::Type type_on_disk(const fs::path& path, bool follows_link) {
+  std::error_code absent;
+  const fs::file_status status =
+      follows_link ? fs::status(path, absent) : fs::symlink_status(path, absent);
+  if (fs::is_directory(status)) {
+    return GlobTree::Type::directory;
   }
-
-  std::vector<std::string> run() {
-    if (!parts_.empty()) {
-      visit("", 0);
-    }
-    return {found_.begin(), found_.end()};
-  }
-
- private:
-  void visit(const fs::path& folder, std::size_t index) {
-    const std::string& part = parts_[index];
-    if (part == "**") {
-      visit_any_depth(folder, index);
-      return;
-    }
-    if (!has_wildcard(part)) {
-      take(folder / part, index);
-      return;
-    }
-    for (const auto& entry : entries(folder)) {
-      const std::string name = entry.path().filename();
-      if (::fnmatch(part.c_str(), name.c_str(), FNM_PERIOD) == 0) {
-        take(folder / name, index);
-      }
-    }
-  }
-
-  void visit_any_depth(const fs::path& folder, std::size_t index) {
-    const bool is_last = index + 1 == parts_.size();
-    if (!is_last) {
-      visit(folder, index + 1);
-    }
-    for (const auto& entry : entries(folder)) {
-      const std::string name = entry.path().filename();
-      if (name.starts_with('.')) {
-        continue;
-      }
-      if (is_last) {
-        found_.insert((folder / name).string());
-      }
-      std::error_code gone;
-      if (entry.symlink_status(gone).type() == fs::file_type::directory) {
-        visit(folder / name, index);
-      }
-    }
-  }
-
-  void take(const fs::path& path, std::size_t index) {
-    std::error_code absent;
-    if (index + 1 < parts_.size()) {
-      if (fs::is_directory(root_ / path, absent)) {
-        visit(path, index + 1);
-      }
-      return;
-    }
-    if (fs::exists(fs::symlink_status(root_ / path, absent))) {
-      found_.insert(path.string());
-    }
-  }
-
-  /// Empty if the folder is gone or is none; an unreadable one would make the answer wrong.
-  std::vector<fs::directory_entry> entries(const fs::path& folder) const {
-    std::error_code failed;
-    fs::directory_iterator next(root_ / folder, failed);
-    std::vector<fs::directory_entry> all;
-    for (; !failed && next != fs::directory_iterator(); next.increment(failed)) {
-      all.push_back(*next);
-    }
-    if (failed && failed.value() != ENOENT && failed.value() != ENOTDIR) {
-      fail(Code::file_unreadable, root_ / folder, "listing", failed.value());
-    }
-    return all;
-  }
-
-  fs::path root_;
-  std::vector<std::string> parts_;
-  std::set<std::string> found_;
-};
+  return fs::exists(status) ? GlobTree::Type::other : GlobTree::Type::absent;
+}
 
 }  // namespace
 
@@ -304,7 +229,7 @@ void make_private_directory(const fs::path& path) {
 }
 
 std::vector<std::string> glob_files(const fs::path& root, std::string_view pattern) {
-  return Glob(root, pattern).run();
+  return glob_in({.names = names_on_disk, .type = type_on_disk}, root, pattern);
 }
 
 bool lies_below(const fs::path& path, const fs::path& folder) {

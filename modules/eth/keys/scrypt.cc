@@ -111,6 +111,8 @@ std::string pbkdf2(std::string_view password, std::string_view salt, std::size_t
   return derived;
 }
 
+// Not Crypto++'s Scrypt, which takes 1.36 CPU seconds instead of 0.79 for a standard keystore
+// (n = 2^18, r = 8, p = 1; the fastest of three calls).
 std::string scrypt(std::string_view password, std::string_view salt, const ScryptCost& cost,
                    std::size_t size) {
   const std::size_t block_bytes = 128 * cost.r;

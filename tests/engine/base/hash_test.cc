@@ -1,7 +1,5 @@
 #include "engine/base/numbers/hash.h"
 
-#include <cryptopp/keccak.h>
-
 #include "engine/base/numbers/keccak.h"
 #include "tests/support/expect_error.h"
 
@@ -23,18 +21,6 @@ TEST_CASE("Keccak-256 gives Ethereum's vectors", "[hash]") {
   CHECK(to_hex(keccak256("transfer(address,uint256)")).substr(0, 8) == "a9059cbb");
 }
 
-TEST_CASE("Keccak-256 agrees with Crypto++ for every length around its block", "[hash]") {
-  std::string bytes;
-  for (int i = 0; i < 600; ++i) {
-    CryptoPP::Keccak_256 oracle;
-    oracle.Update(reinterpret_cast<const CryptoPP::byte*>(bytes.data()), bytes.size());
-    Digest expected{};
-    oracle.Final(expected.data());
-    REQUIRE(keccak256(bytes) == expected);
-    bytes += static_cast<char>(i * 7 + 3);
-  }
-}
-
 TEST_CASE("HMAC-SHA-256 gives the vectors of RFC 4231", "[hash]") {
   CHECK(to_hex(hmac_sha256(std::string(20, '\x0b'), "Hi There")) ==
         "b0344c61d8db38535ca8afceaf0bf12b881dc200c9833da726e9376c2e32cff7");
@@ -43,6 +29,13 @@ TEST_CASE("HMAC-SHA-256 gives the vectors of RFC 4231", "[hash]") {
   CHECK(to_hex(hmac_sha256(std::string(131, '\xaa'),
                            "Test Using Larger Than Block-Size Key - Hash Key First")) ==
         "60e431591ee0b67f0d8a26aacbf5b77f8e0bc6213728c5140546040f0ee37f54");
+}
+
+TEST_CASE("Repeated HMAC and an empty key give the digests that journals contain", "[hash]") {
+  CHECK(to_hex(hmac_sha256("run", "value:x", 2000)) ==
+        "e9c196dc66b674b29fc5a8045fdf906e8a9e1195a334bbbb5f3ff52cb8a87c46");
+  CHECK(to_hex(hmac_sha256({}, {})) ==
+        "b613679a0814d9ec772f95d778c35fc5ff1697c493715653c6c712144292c5ad");
 }
 
 TEST_CASE("Hex is read with and without 0x, in either case", "[hash]") {
@@ -74,7 +67,8 @@ TEST_CASE("Base64 gives the vectors of RFC 4648", "[hash]") {
 }
 
 TEST_CASE("What is not base64 is refused", "[hash]") {
-  for (const char* text : {"Z", "Zg=", "Zh==", "Zg==Zg==", "Zm 9v", "=", "Zm9v=", "Zg=a",
+  for (const char* text : {"Z", "Zg=", "Zh==", "Zg==Zg==", "Zm 9v", "=", "Zm9v=", "Zg=a", "Zm9",
+                           " Zm9v   ", "Zm9v\n\n",
                            "\xc3\xa9"
                            "aa"}) {
     INFO(text);
