@@ -228,60 +228,6 @@ std::string invalid_string_path(const Json& value, const std::string& path) {
   return {};
 }
 
-/// Appends the text in quotes. Returns false, and appends nothing, if it has a character that is
-/// not printable ASCII, or that needs an escape.
-bool append_plain_string(std::string& out, std::string_view text) {
-  const bool is_plain = std::ranges::all_of(text, [](char c) {
-    const auto byte = static_cast<unsigned char>(c);
-    return byte >= 0x20 && byte < 0x7f && c != '"' && c != '\\';
-  });
-  if (is_plain) {
-    out += '"';
-    out += text;
-    out += '"';
-  }
-  return is_plain;
-}
-
-void append_value(std::string& out, const Json& value);
-
-/// Appends an object or an array.
-void append_items(std::string& out, const Json& items) {
-  out += items.is_object() ? '{' : '[';
-  for (auto item = items.begin(); item != items.end(); ++item) {
-    if (item != items.begin()) {
-      out += ',';
-    }
-    if (items.is_object()) {
-      if (!append_plain_string(out, item.key())) {
-        out += Json(item.key()).dump();
-      }
-      out += ':';
-    }
-    append_value(out, *item);
-  }
-  out += items.is_object() ? '}' : ']';
-}
-
-/// Appends what value.dump() returns, and throws as that does. To set nlohmann's writer up costs
-/// more than to write a small value, so it only gets what is difficult: escapes and fractions.
-void append_value(std::string& out, const Json& value) {
-  if (value.is_structured()) {
-    append_items(out, value);
-  } else if (value.is_number_integer()) {
-    const fmt::format_int digits = value.is_number_unsigned()
-                                       ? fmt::format_int(value.get<std::uint64_t>())
-                                       : fmt::format_int(value.get<std::int64_t>());
-    out.append(digits.data(), digits.size());
-  } else if (value.is_boolean()) {
-    out += value.get<bool>() ? "true" : "false";
-  } else if (value.is_null()) {
-    out += "null";
-  } else if (!value.is_string() || !append_plain_string(out, value.get_ref<const std::string&>())) {
-    out += value.dump();
-  }
-}
-
 }  // namespace
 
 Json RawJson::parse() const {
@@ -319,9 +265,7 @@ std::optional<Json> try_parse_json(std::string_view text, bool* is_too_deep) {
 
 std::string dump_json(const Json& value) {
   try {
-    std::string text;
-    append_value(text, value);
-    return text;
+    return value.dump();
   } catch (const Json::type_error&) {
     const std::string path = invalid_string_path(value, "value");
     throw Error(Code::json_invalid, fmt::format("{} is not valid UTF-8", path),
@@ -331,9 +275,7 @@ std::string dump_json(const Json& value) {
 }
 
 void append_json_string(std::string& out, std::string_view text) {
-  if (!append_plain_string(out, text)) {
-    out += dump_json(Json(text));
-  }
+  out += dump_json(Json(text));
 }
 
 const std::string& string_field(const Json& object, const char* name) {

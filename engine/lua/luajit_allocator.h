@@ -1,8 +1,9 @@
 #pragma once
-// LuaJIT's own allocator, with the interface of BlockPool. A Lua value has room for 47 bits of an
-// address, and on arm64 malloc returns addresses of 48 bits. This allocator maps memory that fits.
+// LuaJIT's own allocator. A Lua value has room for 47 bits of an address, and on arm64 malloc
+// returns addresses of 48 bits. This allocator maps memory that fits.
 
 #include <cstddef>
+#include <cstdlib>
 #include <memory>
 #include <new>
 
@@ -19,10 +20,17 @@ class LuaJitAllocator {
     reallocate_ = lua_getallocf(owner_.get(), &arena_);
   }
 
-  void* allocate(std::size_t size) { return resize(nullptr, 0, size); }
-  void release(void* block, std::size_t size) { resize(block, size, 0); }
-  void* resize(void* block, std::size_t old_size, std::size_t new_size) {
+  /// Works like realloc. A `new_size` of 0 frees the block, and returns null.
+  void* resize(void* block, [[maybe_unused]] std::size_t old_size, std::size_t new_size) {
+#if defined(RUNBOOK_SANITIZED) && defined(__x86_64__)  // sanitizers check only malloc's blocks
+    if (new_size == 0) {
+      std::free(block);
+      return nullptr;
+    }
+    return std::realloc(block, new_size);
+#else
     return reallocate_(arena_, block, old_size, new_size);
+#endif
   }
 
  private:

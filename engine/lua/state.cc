@@ -11,7 +11,6 @@
 
 #include "engine/base/duration.h"
 #include "engine/lua/bigint.h"
-#include "engine/lua/block_pool.h"
 #include "engine/lua/call_hints.h"
 #include "engine/lua/error_value.h"
 #include "engine/lua/lazy.h"
@@ -36,13 +35,7 @@ constexpr std::size_t kBytesBeforeCollection = std::size_t{256} << 10U;
 struct LuaHeap {
   explicit LuaHeap(State& owner) : state(owner) {}
   State& state;
-#ifndef __x86_64__
   LuaJitAllocator blocks;
-#elif defined(RUNBOOK_SANITIZED)
-  BlockPool blocks{0};  // AddressSanitizer can check only the blocks that come from malloc
-#else
-  BlockPool blocks{std::size_t{1} << 20U};
-#endif
   bool is_collector_stopped = false;
 };
 
@@ -133,8 +126,7 @@ void* State::allocate(void* self, void* block, std::size_t old_size, std::size_t
   State& state = heap.state;
   if (new_size == 0) {
     state.used_ -= old_size;
-    heap.blocks.release(block, old_size);
-    return nullptr;
+    return heap.blocks.resize(block, old_size, 0);
   }
   if (state.inside_ && new_size > old_size &&
       state.used_ + (new_size - old_size) > state.memory_limit_) {
@@ -143,8 +135,7 @@ void* State::allocate(void* self, void* block, std::size_t old_size, std::size_t
     state.refused_at_ = where(state.running_);
     return nullptr;
   }
-  void* moved = block == nullptr ? heap.blocks.allocate(new_size)
-                                 : heap.blocks.resize(block, old_size, new_size);
+  void* moved = heap.blocks.resize(block, old_size, new_size);
   if (moved != nullptr) {
     state.used_ += new_size - old_size;
     state.pace_collector();

@@ -1,15 +1,10 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <chrono>
 #include <cstddef>
-#include <cstring>
 #include <string>
-#include <string_view>
-#include <vector>
 
-#include "engine/lua/block_pool.h"
 #include "engine/lua/watchdog.h"
 #include "tests/engine/lua/driver.h"
 #include "tests/support/catch.h"
@@ -158,24 +153,6 @@ TEST_CASE("Garbage is collected far below the memory limit", "[lua]") {
   ScriptDriver driver;
   CHECK(driver.run("for i = 1, 200000 do local garbage = { i } end").message() == "no error");
   CHECK(driver.state.memory_used() < 2'000'000);
-}
-
-TEST_CASE("Pooled blocks keep their content at every size, also when the region is full", "[lua]") {
-  const std::size_t region = GENERATE(0U, 4'096U, 1U << 20U);
-  BlockPool pool(region);
-  constexpr std::size_t kLargest = 600;
-  std::vector<void*> blocks(kLargest);
-  for (std::size_t size = 1; size < kLargest; ++size) {
-    blocks[size] = std::memset(pool.allocate(size), static_cast<char>(size), size);
-  }
-  for (std::size_t size = 1; size < kLargest; ++size) {
-    blocks[size] = pool.resize(blocks[size], size, kLargest - size);
-  }
-  for (std::size_t size = 1; size < kLargest; ++size) {
-    const std::string expected(std::min(size, kLargest - size), static_cast<char>(size));
-    REQUIRE(std::string_view(static_cast<char*>(blocks[size]), expected.size()) == expected);
-    pool.release(blocks[size], kLargest - size);
-  }
 }
 
 TEST_CASE("The memory limit does not hold outside Lua", "[lua]") {
