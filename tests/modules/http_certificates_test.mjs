@@ -10,7 +10,6 @@ import { Project, runbook } from '../support/project.mjs';
 const UNUSABLE = {
   'missing.pem': /RB0703.*SSL_CERT_FILE was ignored: .*missing.pem/,
   'r.lua': /RB0703.*SSL_CERT_FILE was ignored: r.lua contains no PEM certificate/,
-  'malformed.pem': /RB0703.*SSL_CERT_FILE=malformed.pem was ignored: a certificate is malformed/,
 };
 
 /** Starts a JSON-RPC server whose self-signed certificate is NAME.pem. */
@@ -81,9 +80,13 @@ test(`the system's certificates stay trusted`, async (t) => {
 });
 
 for (const [malformed, valid] of [['SSL_CERT_FILE', 'CURL_CA_BUNDLE'], ['CURL_CA_BUNDLE', 'SSL_CERT_FILE']]) {
-  test(`${valid} applies beside a malformed ${malformed}, also to concurrent requests`, async (t) => {
-    const project = await prepare(t, { [malformed]: 'malformed.pem', [valid]: 'one.pem' },
-      "each('get', { 'a', 'b', 'c' }, { jobs = 3 }, function() http.get(one) end)");
-    assert.doesNotMatch(await project.exits(0, 'run', 'r.lua'), /warning/);
+  test(`a malformed ${malformed} is an error that names the file, as it is for curl`, async (t) => {
+    const project = await prepare(t, { [malformed]: 'malformed.pem' }, 'http.get(one)');
+    assert.equal((await project.start('curl', project.url).ended).code, 77);
+    project.env[valid] = 'one.pem';
+    const output = (await project.exits(1, 'run', 'r.lua')).replace(/\s+/g, ' ');
+    assert.match(output, new RegExp(`RB0703.*a certificate in .*${malformed}=malformed.pem.* is malformed.*unset the variable`));
+    delete project.env[malformed];
+    await project.exits(0, 'resume');
   });
 }

@@ -18,21 +18,15 @@ class CaBundle {
   const std::string& path() const { return path_; }
   /// Says which files were ignored and why, as text to append to a TLS error. Empty if none were.
   const std::string& ignored() const { return ignored_; }
-  /// Omits the malformed files. Call it with a path() that libcurl has rejected.
-  void discard_malformed(const std::string& rejected);
+  /// The files in path(), each as NAME=FILE.
+  const std::vector<std::string>& sources() const { return sources_; }
 
  private:
-  struct Source {
-    std::string name;  ///< NAME=FILE
-    std::string certificates;
-  };
-
-  void read_variable(const char* name);
-  void join_sources();
+  std::string read_variable(const char* name);
 
   std::string ignored_;
-  std::vector<Source> sources_;
-  std::vector<FileDescriptor> files_;  ///< concurrent requests may still open an earlier one
+  std::vector<std::string> sources_;
+  FileDescriptor file_;
   std::string path_;
 };
 

@@ -1,5 +1,7 @@
 #include "engine/io/http/http.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <optional>
 
@@ -165,10 +167,10 @@ struct HttpClient::Impl {
   std::shared_ptr<HttpMulti> multi;       // opened on first use; shared with what is in flight
   std::unique_ptr<CaBundle> ca_bundle{};  // read on first use
 
-  /// Gives the prepared transfer the environment's bundle. Returns its path; empty if none applies.
-  std::string add_certificates(HttpTransfer& transfer, const HttpRequest& request) {
+  /// Gives the prepared transfer the environment's bundle, if one applies.
+  void add_certificates(HttpTransfer& transfer, const HttpRequest& request) {
     if (!transfer.is_tls() || !request.ca_file.empty()) {
-      return {};
+      return;
     }
     if (!ca_bundle) {
       ca_bundle = std::make_unique<CaBundle>();
@@ -176,14 +178,19 @@ struct HttpClient::Impl {
     if (!ca_bundle->path().empty()) {
       transfer.set_ca_bundle(ca_bundle->path());
     }
-    return ca_bundle->path();
   }
 
-  /// A bundle only adds certificates, so an unusable one matters only if verification fails.
-  void explain_tls_failure(Error& error, const HttpRequest& request) const {
-    if (error.code == Code::http_tls && request.ca_file.empty() && ca_bundle) {
-      error.message += ca_bundle->ignored();
+  /// Names the user's files, because libcurl knows only the joined bundle.
+  void explain_tls_failure(Error& error, CURLcode result, const HttpRequest& request) const {
+    if (error.code != Code::http_tls || !request.ca_file.empty() || !ca_bundle) {
+      return;
     }
+    if (result == CURLE_SSL_CACERT_BADFILE && !ca_bundle->sources().empty()) {
+      error.message += fmt::format("; a certificate in {} is malformed",
+                                   fmt::join(ca_bundle->sources(), " or "));
+      error.hint = "correct the file, or unset the variable";
+    }
+    error.message += ca_bundle->ignored();
   }
 };
 
@@ -207,7 +214,7 @@ Task<HttpResponse> HttpClient::send(HttpRequest request, CancelPtr cancel) {
   const auto started = clock.steady();
   for (int redirects = 0;;) {
     lease.transfer().prepare(request, request.timeout - since(clock, started));
-    const std::string bundle = impl_->add_certificates(lease.transfer(), request);
+    impl_->add_certificates(lease.transfer(), request);
     if (ends_request(*cancel, request)) {
       throw Cancelled(cancel->reason());
     }
@@ -223,15 +230,11 @@ Task<HttpResponse> HttpClient::send(HttpRequest request, CancelPtr cancel) {
       log.write("cancelled");
       throw Cancelled(cancel->reason());
     }
-    if (!bundle.empty() && lease.transfer().result == CURLE_SSL_CACERT_BADFILE) {
-      impl_->ca_bundle->discard_malformed(bundle);  // nothing was sent
-      continue;
-    }
     HttpResponse response;
     try {
       response = lease.transfer().finish(request);
     } catch (Error& error) {
-      impl_->explain_tls_failure(error, request);
+      impl_->explain_tls_failure(error, lease.transfer().result, request);
       log.write("failed: " + error.message);
       throw;
     }
