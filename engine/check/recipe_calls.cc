@@ -11,6 +11,7 @@
 #include "engine/check/recipe_sources.h"
 #include "engine/module/module.h"
 #include "engine/recipe/called_recipes.h"
+#include "engine/recipe/env_variables.h"
 #include "engine/recipe/header_reader.h"
 
 namespace runbook {
@@ -73,6 +74,7 @@ void RecipeCalls::follow_call(const std::filesystem::path& caller, WrittenCall w
   call.header = header_of(call.recipe);
   if (!call.written.is_ignored) {
     check_cycle(call);
+    check_env_files(call);
     check_parameters(call);
   }
   calls_.push_back(call);
@@ -100,6 +102,17 @@ void RecipeCalls::check_cycle(const FollowedCall& call) {
     mistakes_.push_back(mistake_in_call(
         call.written, Code::recipe_cycle,
         fmt::format("a recipe calls itself: {} → {}", fmt::join(chain, " → "), chain.front())));
+  }
+}
+
+void RecipeCalls::check_env_files(const FollowedCall& call) {
+  if (!call.header || call.header->env_files.empty()) {
+    return;
+  }
+  const auto listed = env_file_paths(header_of(callers_.front()).value_or(Header()), project_.root);
+  if (const auto error = env_file_error_of_call(recipe_name(project_, call.recipe), *call.header,
+                                                listed, project_.root)) {
+    mistakes_.push_back(mistake_in_call(call.written, error->code, error->message));
   }
 }
 

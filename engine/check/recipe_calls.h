@@ -43,6 +43,7 @@ class RecipeCalls {
   const std::optional<Header>& header_of(const std::filesystem::path& recipe);
   void check_parameters(const FollowedCall& call);
   void check_cycle(const FollowedCall& call);
+  void check_env_files(const FollowedCall& call);
 
   Project project_;
   ModuleList modules_;

@@ -23,6 +23,8 @@
 #include "engine/journal/submission.h"
 #include "engine/lua/lexer.h"
 #include "engine/recipe/configuration.h"
+#include "engine/recipe/env_variables.h"
+#include "engine/recipe/header_reader.h"
 #include "engine/recipe/titles_file.h"
 #include "engine/session/reachable_sources.h"
 #include "engine/store/job_certificate.h"
@@ -202,6 +204,23 @@ class FileSelection {
   std::pair<std::uintmax_t, std::string> largest_;
 };
 
+void require_env_files(const ClusterContext& context, const ClusterSettings& cluster,
+                       const RunOptions& options, const FileArchive& files) {
+  const fs::path& root = context.project.root;
+  const Header header =
+      read_recipe_file(options.root, options.recipe, context.modules).header.value_or(Header());
+  for (const std::string& path : env_file_paths(header, root)) {
+    if (!files.contains(fs::relative(path, root))) {
+      refuse(Code::cluster_files,
+             fmt::format("the job would not have the recipe's env_file {}",
+                         one_line(fs::path(path).lexically_proximate(root).string())),
+             fmt::format("to send a file of the project, encrypted, list it under "
+                         "clusters.{}.include in runbook.yaml",
+                         cluster.name));
+    }
+  }
+}
+
 }  // namespace
 
 FileArchive select_files(const ClusterContext& context, const ClusterSettings& cluster,
@@ -224,6 +243,7 @@ FileArchive select_files(const ClusterContext& context, const ClusterSettings& c
     selection.add_included(pattern);
   }
   FileArchive files = selection.read();
+  require_env_files(context, cluster, options, files);
   selection.note_untracked(files);
   const bool is_update =
       !options.run.empty() && runs_on_cluster(read_run_state(context.store, options.run));

@@ -14,10 +14,12 @@
 #include "engine/base/advice_text.h"
 #include "engine/base/error.h"
 #include "engine/base/fs/temporary_directory.h"
+#include "engine/base/secrets/url_logins.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/load.h"
 #include "engine/journal/submission.h"
 #include "engine/lua/values.h"
+#include "engine/recipe/env_variables.h"
 #include "engine/recipe/parameter_value.h"
 #include "engine/recipe/parameters.h"
 #include "engine/recipe/profile.h"
@@ -49,6 +51,11 @@ void remove_implicit_sources(Parameter& parameter) {
 
 bool is_set_by_cluster(const ClusterSettings& cluster, const Parameter& parameter) {
   return cluster.secrets.contains(parameter.env) || cluster.env.contains(parameter.env);
+}
+
+/// The job gets the recipe's env files, so their values need not be recorded for it.
+bool is_set_in_job(const ClusterSettings& cluster, const Parameter& parameter) {
+  return is_set_by_cluster(cluster, parameter) || added_variables().contains(parameter.env);
 }
 
 std::string secret_advice(const ClusterSettings& cluster, const Parameter& parameter) {
@@ -87,7 +94,7 @@ CheckedParameters check_typed(const ClusterSettings& cluster, std::vector<Parame
 void check_secret_source(const ClusterContext& context, const ClusterSettings& cluster,
                          const Parameter& secret) {
   if (!secret.required || !secret.fallback.is_null() || !secret.file.empty() ||
-      is_set_by_cluster(cluster, secret)) {
+      is_set_in_job(cluster, secret)) {
     return;
   }
   if (secret.env.empty()) {
@@ -113,7 +120,7 @@ Inputs submitted_inputs(const ClusterContext& context, const ClusterSettings& cl
     if (is_secret && !is_profile_secret && !typed.contains(parameter.unless)) {
       check_secret_source(context, cluster, parameter);
     }
-    if ((is_secret || is_profile_secret || is_set_by_cluster(cluster, parameter)) &&
+    if ((is_secret || is_profile_secret || is_set_in_job(cluster, parameter)) &&
         !typed.contains(parameter.name)) {
       remove_implicit_sources(parameter);
       parameter.env.clear();
@@ -183,7 +190,8 @@ void reject_changed_parameters(const RunState& state, const Header& header,
     const std::string& name = parameter.name;
     const bool is_comparable = typed.values.contains(name) && recorded.contains(name) &&
                                !typed.relative_paths.contains(name) &&
-                               secret_parts(parameter, typed.values.at(name)).empty();
+                               secret_parts(parameter, typed.values.at(name)).empty() &&
+                               url_logins(typed.values.at(name)).empty();
     if (is_comparable && !parameter.may_change && !allowed.contains(name) &&
         typed.values.at(name) != recorded.at(name)) {
       changed.push_back(name);
@@ -230,6 +238,7 @@ RunDraft draft_run(const ClusterContext& context, const ClusterSettings& cluster
   run.vault = std::make_unique<SecretVault>(run.id, *observer.redactor);
   mask_store_secrets(context.store.shared(), *run.vault, *observer.redactor);
   const Header header = run.file.header.value_or(Header());
+  run.variables = load_env_files(header, options.root);
   run.inputs = submitted_inputs(context, cluster, header, local, options.profile.get(), *run.vault);
   for (const Sentence& notice : run.inputs->notices) {
     context.print("note: " + redacted(*observer.redactor, notice));
@@ -280,6 +289,7 @@ Json resolved_parameters(const ClusterContext& context, const ClusterSettings& c
                          const RunOptions& options, const RunState& state) {
   Header header =
       read_recipe_file(options.root, options.recipe, context.modules).header.value_or(Header());
+  const std::unique_ptr<AddedVariables> variables = load_env_files(header, options.root);
   std::erase_if(header.parameters, [&options](const Parameter& parameter) {
     return parameter.type == ParameterType::secret ||
            (options.profile != nullptr && options.profile->secrets.contains(parameter.name));

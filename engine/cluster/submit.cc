@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <utility>
 
@@ -10,6 +11,7 @@
 #include "engine/base/ci_job.h"
 #include "engine/base/identity.h"
 #include "engine/base/numbers/hash.h"
+#include "engine/base/secrets/protected_values.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/cluster/file_selection.h"
@@ -168,6 +170,27 @@ std::optional<Error> check_lost_jobs(const ClusterContext& context, const Cluste
   return std::nullopt;
 }
 
+/// Returns the draft's event with placeholders for the passwords of URLs, and adds those to
+/// `secrets`. A default is part of the recipe's source.
+event::RunCreated protected_creation(const RunDraft& draft,
+                                     std::map<std::string, std::string>& secrets) {
+  Redactor redactor;
+  SecretVault vault(draft.id, redactor);
+  ProtectedValues values(vault, {});
+  values.mask_login = [](const std::string& /*login*/) {};  // nothing is printed
+  values.store = [&secrets](const std::string& name, const std::string& value) {
+    return secrets.emplace(name, value).second;
+  };
+  event::RunCreated created = draft.created;
+  for (const auto& [name, value] : created.parameters.items()) {
+    if (string_field(created.sources, name.c_str()) != "default") {
+      values.add_logins(value);
+    }
+  }
+  created.parameters = values.protect_logins(std::move(created.parameters));
+  return created;
+}
+
 }  // namespace
 
 FollowedRun submit_new_run(const ClusterContext& context, const ClusterLauncher& launcher,
@@ -310,10 +333,13 @@ void record_submitted_run(const ClusterContext& context, const RunDraft& draft,
   if (!archive.empty()) {
     store.put_blob(archive);
   }
-  std::vector<Payload> events{draft.created, language_rules_event()};
-  if (!draft.url_secrets.empty()) {
+  std::map<std::string, std::string> secrets = draft.url_secrets;
+  std::vector<Payload> events{protected_creation(draft, secrets), language_rules_event()};
+  if (!secrets.empty()) {
     store.shared()->fetch_files(row.id);  // the append then uploads the directory
-    write_secret_file(directory / "secrets.json", draft.url_secrets);
+    write_secret_file(directory / "secrets.json", secrets);
+  }
+  if (!draft.url_secrets.empty()) {
     Redactor redactor;
     events.emplace_back(lua::kept_fingerprints_event({row.id, redactor}, draft.url_secrets));
   }

@@ -8,5 +8,6 @@ runbook_library(runbook_io HOT
     process/directory_identity.cc passing_clock.cc terminal/line_editor.cc terminal/signals.cc terminal/terminal.cc terminal/terminal_input.cc
     terminal/terminal_mode.cc process/first_process.cc process/lease_watch.cc process/survivors.cc process/tool_program.cc
     rpc/chain_genesis.cc rpc/chain_resets.cc rpc/node_answer.cc rpc/chain_forks.cc rpc/read_relay.cc process/git_query.cc
+    process/added_variables.cc
   LINK runbook_base dependency_boost
   PRIVATE dependency_boost_process dependency_curl dependency_openssl ${CMAKE_DL_LIBS})

@@ -118,6 +118,21 @@ std::vector<Need> read_needs(const Declaration& recipe, const std::vector<Parame
   return needs;
 }
 
+std::vector<std::string> read_env_file_names(const Declaration& recipe) {
+  std::vector<std::string> names;
+  if (!recipe.has("env_file")) {
+    return names;
+  }
+  const Json& declared = recipe.at("env_file");
+  for (const Json& name : declared) {  // a string is its own only element
+    if (declared.is_object() || !name.is_string() || name.get_ref<const std::string&>().empty()) {
+      recipe.refuse("env_file", "must be a path or a list of paths: env_file = '.env'");
+    }
+    names.push_back(name.get<std::string>());
+  }
+  return names;
+}
+
 std::optional<Allow> read_allow(const Declaration& recipe) {
   if (!recipe.has("allow")) {
     return std::nullopt;
@@ -181,9 +196,10 @@ void read_lock(const Declaration& recipe, Header& header) {
 Header parse_header(const Json& value) {
   Header header;
   // `edition` is accepted and ignored.
-  const Declaration recipe("recipe", value,
-                           {"name", "version", "summary", "description", "params", "needs",
-                            "target", "lock", "allow", "limits", "on_replay", "edition"});
+  const Declaration recipe(
+      "recipe", value,
+      {"name", "version", "summary", "description", "params", "needs", "target", "lock", "allow",
+       "limits", "on_replay", "env_file", "edition"});
   header.name = recipe.text("name");
   if (recipe.has("name") && !is_recipe_name(header.name)) {
     recipe.refuse("name", "may contain only letters, digits, . _ - and /");
@@ -196,6 +212,7 @@ Header parse_header(const Json& value) {
   header.description = recipe.text("description");
   header.parameters = read_parameters(recipe);
   header.needs = read_needs(recipe, header.parameters);
+  header.env_files = read_env_file_names(recipe);
   header.allow = read_allow(recipe);
   header.has_target = read_function(recipe, "target");
   read_lock(recipe, header);

@@ -34,6 +34,7 @@ struct Header {
   std::string name, version, summary, description;  ///< each empty if the recipe does not say it
   std::vector<Parameter> parameters;
   std::vector<Need> needs;
+  std::vector<std::string> env_files;  ///< as written
   std::optional<Allow> allow;
   bool has_target = false;          ///< it has this function, which the caller keeps
   bool has_lock = false;            ///< the same; false if the lock is a constant

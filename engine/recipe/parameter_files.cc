@@ -22,23 +22,6 @@ namespace {
   refuse(Code::parameters_invalid, std::move(problem));
 }
 
-std::string text_of(const GivenFile& file) {
-  std::string bytes;
-  try {
-    bytes = file.bytes();
-  } catch (const Error& error) {
-    const Json number = error.detail.value("errno", Json());
-    refuse_file(number.is_number() ? fmt::format("cannot be read: {}",
-                                                 std::generic_category().message(number.get<int>()))
-                                   : "is too large");
-  }
-  try {
-    return clean_text(std::move(bytes), file.name());
-  } catch (const Error& error) {
-    refuse_file("cannot be read: " + error.detail["reason"].get<std::string>());
-  }
-}
-
 using Parser = Json (*)(std::string_view text, std::string_view what);
 
 Json parse_data(std::string_view text, std::string_view form, Parser parse) {
@@ -122,13 +105,30 @@ bool has_ciphertext(const Json& value) {
 
 }  // namespace
 
+std::string read_given_text(const GivenFile& file) {
+  std::string bytes;
+  try {
+    bytes = file.bytes();
+  } catch (const Error& error) {
+    const Json number = error.detail.value("errno", Json());
+    refuse_file(number.is_number() ? fmt::format("cannot be read: {}",
+                                                 std::generic_category().message(number.get<int>()))
+                                   : "is too large");
+  }
+  try {
+    return clean_text(std::move(bytes), file.name());
+  } catch (const Error& error) {
+    refuse_file("cannot be read: " + error.detail["reason"].get<std::string>());
+  }
+}
+
 ParameterFile read_parameter_file(const GivenFile& file, EnvRules rules) {
   const std::string ending = file.ending();
   if (ending == ".jsonc" || ending == ".json5") {
     refuse_file(fmt::format(
         "has the unsupported extension {}: use .json, .yaml, .yml, .toml or an env file", ending));
   }
-  std::string text = text_of(file);
+  std::string text = read_given_text(file);
   if (trimmed(text).empty()) {
     refuse_file(
         "is empty: check the command that wrote it. To set no parameter, write a comment, or {} in "

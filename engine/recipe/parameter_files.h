@@ -25,6 +25,9 @@ struct ParameterFile {
   WrittenValue (*find_written)(std::string_view content, const std::string& key) = nullptr;
 };
 
+/// Returns the content as UTF-8 with LF line endings. Throws Error(parameters_invalid).
+std::string read_given_text(const GivenFile& file);
+
 /// Reads the file by its extension. With an unknown one, or none, it is an env file, and so is a
 /// .toml file by the rules of the first release. Throws Error(parameters_invalid) if it is empty or
 /// unreadable, and for .jsonc and .json5. The error never quotes the file, which may have secrets.

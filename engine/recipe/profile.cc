@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <cstddef>
-#include <cstdlib>
 #include <utility>
 
 #include "engine/base/clock.h"
@@ -14,6 +13,7 @@
 #include "engine/base/fs/text_file.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/io/loop.h"
+#include "engine/io/process/added_variables.h"
 #include "engine/io/process/process.h"
 #include "engine/io/process/reaper.h"
 
@@ -23,7 +23,7 @@ namespace {
 constexpr std::size_t kLargestSourceValue = std::size_t{1} << 20;
 
 std::string read_source_variable(const std::string& name) {
-  const char* text = std::getenv(name.c_str());
+  const char* text = find_variable(name);
   if (text == nullptr || without_line_end(text).empty()) {
     throw Error(Code::secret_source_failed,
                 fmt::format("the environment variable {} is {}", name,

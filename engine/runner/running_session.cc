@@ -25,6 +25,7 @@
 #include "engine/session/location/closing.h"
 #include "engine/session/loop_options.h"
 #include "engine/session/rerun_outputs.h"
+#include "engine/session/run_variables.h"
 #include "engine/session/session_record.h"
 #include "engine/session/stored_recipe.h"
 #include "engine/session/takeover.h"
@@ -150,6 +151,7 @@ Task<void> RunningSession::drive_recipe() {
   }
   warn_of_work_with_old_value(*run_, options_);
   former_results_ = record_reruns(parts_, std::exchange(options_.rerun, {}));
+  watch_env_files(parts_.session, env_files_);
   watch_rerun_outputs(parts_.session);
   if (options_.retry_failed) {
     record_retries(parts_.journal);
@@ -219,6 +221,7 @@ Task<std::vector<Notice>> RunningSession::replace_others() {
 void RunningSession::begin() {
   record_start(parts_, run_->opened, options_, run_->inputs, run_->session_context);
   change_.record();
+  record_env_files(parts_);
   for (const ReplacedCall& call : replaced_calls_) {
     parts_.journal.append(replaced_call_event(call));
   }
@@ -258,6 +261,7 @@ void RunningSession::on_idle() {
   }
   if (parts_.session.settings.has_terminal && options_.purpose == Purpose::run) {
     parts_.session.inputs.pause();  // an unattended session would end here
+    env_files_.has_waited = true;
     parts_.journal.flush();
   }
   if (stopper_->is_requested()) {
@@ -291,6 +295,12 @@ void RunningSession::on_idle() {
 Task<void> RunningSession::decide() {
   const RunReport& report = result_.report;
   dialog_->end_recipe();
+  if (env_files_.has_changed && report.phase == RunPhase::interrupted && !stops_->stopped()) {
+    context_.reporter.notice("the recipe's env_file has changed, so a new session loads it");
+    questions_->keep_approvals();
+    result_.next = SessionResult::Next::go_on;
+    co_return;
+  }
   if (result_.has_begun && report.phase == RunPhase::interrupted && until_->is_reached() &&
       !until_->missed()) {
     co_await parts_.journal.durable();  // so that the notice follows the lines of the last steps
@@ -342,6 +352,9 @@ Task<void> RunningSession::end() {
   co_await remove_unneeded_traces(parts_.session);
   co_await close_run_files(parts_, options_, report.phase);
   co_await record_git_at_end(*run_, options_, report.phase, *stops_);
+  if (!env_files_.has_changed) {
+    record_env_files(parts_);
+  }
   record_end(parts_, report);
   co_await parts_.journal.durable();
   co_await inbox_->clear_up();

@@ -16,6 +16,7 @@
 #include "engine/session/location/directory_change.h"
 #include "engine/session/new_results.h"
 #include "engine/session/prepared_run.h"
+#include "engine/session/run_variables.h"
 #include "engine/session/stops.h"
 
 namespace runbook {
@@ -76,6 +77,7 @@ class RunningSession {
   std::unique_ptr<TargetConfirmation> targets_;
   std::unique_ptr<SessionStopper> stopper_;
   std::unique_ptr<Inbox> inbox_;
+  EnvFileWatch env_files_;
   std::unique_ptr<PreparedRun> run_;
   EngineParts& parts_;
   std::optional<Stops> stops_;

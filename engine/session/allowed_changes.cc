@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "engine/base/error.h"
+#include "engine/base/secrets/secret_parts.h"
 #include "engine/base/text/suggestion.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/records/parameter_records.h"
@@ -88,7 +89,7 @@ void allow_changes(Header& header, const RunState& state, const RunOptions& opti
   // The next session compares other values with this one's, so a later change asks again.
   std::set<std::string> allowed(options.may_change.begin(), options.may_change.end());
   for (const auto& secret : state.created.secrets.items()) {
-    const std::string owner = secret.key().substr(0, secret.key().find('.'));  // of a part of a URL
+    const std::string owner = parameter_of_secret(secret.key());
     if (records::kMayChange.exists(state, owner)) {
       allowed.insert(owner);
     }

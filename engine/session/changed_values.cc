@@ -10,6 +10,7 @@
 
 #include "engine/base/advice_text.h"
 #include "engine/base/error.h"
+#include "engine/base/secrets/secret_parts.h"
 #include "engine/base/secrets/url_logins.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/recipe/parameter_value.h"
@@ -123,7 +124,7 @@ void reject_changed_secrets(const Header& header, const RunOptions& options,
                             const Json& fingerprints, const Inputs& inputs) {
   std::set<std::string> changed;
   for (const auto& [name, print] : fingerprints.items()) {
-    const std::string owner = name.substr(0, name.find('.'));  // of a part of a URL
+    const std::string owner = parameter_of_secret(name);
     const auto parameter = std::ranges::find(header.parameters, owner, &Parameter::name);
     if (parameter != header.parameters.end() && !parameter->may_change &&
         inputs.fingerprints.contains(name) && inputs.fingerprints[name] != print) {

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstdlib>
 #include <utility>
 
 #include "engine/base/advice_text.h"
@@ -14,6 +13,7 @@
 #include "engine/base/secrets/url_logins.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/base/text/suggestion.h"
+#include "engine/io/process/added_variables.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/lua/globals/value_globals.h"
 #include "engine/lua/values.h"
@@ -183,7 +183,7 @@ class ChildInputs {
   void read(const Parameter& parameter) {
     const std::string& name = parameter.name;
     const bool is_secret = parameter.type == ParameterType::secret;
-    const char* variable = parameter.env.empty() ? nullptr : std::getenv(parameter.env.c_str());
+    const char* variable = parameter.env.empty() ? nullptr : find_variable(parameter.env);
     const bool is_recorded = recorded_.contains(name) && !was_passed(parameter);
     if (is_passed(parameter)) {
       take_passed(parameter, call_.passed.at(name));

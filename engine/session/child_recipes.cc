@@ -14,6 +14,7 @@
 #include "engine/journal/records/kinds.h"
 #include "engine/lua/library_search.h"
 #include "engine/recipe/called_recipes.h"
+#include "engine/recipe/env_variables.h"
 #include "engine/recipe/libraries.h"
 #include "engine/recipe/needs.h"
 #include "engine/session/child_inputs.h"
@@ -91,6 +92,10 @@ Task<Json> ChildRecipes::call(Scope& scope, lua::RecipeCall call) {
   Session& session = parts_.session;
   File& file = find_file(call);
   refuse_cycle(file, call.caller);
+  if (const auto error = env_file_error_of_call(file.name, file.header.value_or(Header()),
+                                                added_variable_files(), options_.base())) {
+    throw Error(*error);
+  }
   const std::string segment =
       name_segment(call.name.empty() ? default_group(file.header, file.name) : call.name);
   std::optional<Scope> group;

@@ -1,7 +1,6 @@
 #include "engine/session/inputs.h"
 
 #include <algorithm>
-#include <cstdlib>
 #include <iterator>
 #include <optional>
 #include <set>
@@ -10,6 +9,7 @@
 #include "engine/base/advice_text.h"
 #include "engine/base/secrets/secret_forms.h"
 #include "engine/base/text/shown_text.h"
+#include "engine/io/process/added_variables.h"
 #include "engine/journal/submission.h"
 #include "engine/lua/calls/secrets/resumed_secrets.h"
 #include "engine/recipe/parameter_value.h"
@@ -30,7 +30,7 @@ GivenParameters given_by(const RunOptions& options) {
   given.prompted = *options.prompted;
   given.profile = options.profile.get();
   given.environment = [](const std::string& name) -> std::optional<std::string> {
-    const char* text = std::getenv(name.c_str());
+    const char* text = find_variable(name);
     return text == nullptr ? std::nullopt : std::optional<std::string>(text);
   };
   return given;

@@ -25,6 +25,7 @@
 #include "engine/session/repeated_command.h"
 #include "engine/session/run_parameters.h"
 #include "engine/session/run_search.h"
+#include "engine/session/run_variables.h"
 #include "engine/session/start_command.h"
 #include "engine/session/store_secrets.h"
 #include "engine/session/stored_recipe.h"
@@ -114,8 +115,10 @@ OpenedRun opened(const RunContext& context, std::string id, RecipeFile file) {
 }
 
 OpenedRun opened_from_disk(const RunContext& context, const RunOptions& options, std::string id) {
-  return opened(context, std::move(id),
-                read_recipe_file(options.root, options.recipe, context.modules));
+  OpenedRun run = opened(context, std::move(id),
+                         read_recipe_file(options.root, options.recipe, context.modules));
+  load_run_variables(run, options);
+  return run;
 }
 
 /// Returns the lock that a new run would take: empty for none, and nullopt if it is unknown because
@@ -266,16 +269,25 @@ OpenedRun open_record(const RunContext& context, const RunOptions& options,
   if (options.accept_changes) {
     take_current_sources(options, context.modules, run.recorded);
   }
+  bool is_loaded = false;
   try {
     run.file =
         read_recipe_file(options.root, options.recipe, context.modules, source_of(run.recorded));
+    is_loaded = true;
+    if (run.file.header && !run.file.header->env_files.empty()) {
+      load_ending_variables(run, options, read_run_state(context.store, run.id));
+    }
   } catch (Error& error) {
     if (options.purpose == Purpose::cancel &&
         !cancel_needs_recipe(run, read_run_state(context.store, run.id))) {
       run.recorded.clear();
+      run.file = {};
+      run.variables.reset();
       return run;
     }
-    advise_on_failed_recipe(error, options);
+    if (!is_loaded) {
+      advise_on_failed_recipe(error, options);
+    }
     throw;
   }
   return run;

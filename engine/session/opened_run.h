@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/io/process/added_variables.h"
 #include "engine/journal/journal.h"
 #include "engine/module/module_list.h"
 #include "engine/recipe/header_reader.h"
@@ -31,7 +32,8 @@ struct OpenedRun {
   std::string id;
   bool resumed = false;  ///< it has events
   RecipeFile file;
-  std::unique_ptr<RunLock> lock;       ///< of the run; held
+  std::unique_ptr<AddedVariables> variables{};  ///< of the header's env files; null without any
+  std::unique_ptr<RunLock> lock;                ///< of the run; held
   std::unique_ptr<SecretVault> vault;  ///< the secrets of the run, as far as they are known
   std::optional<Inputs> inputs;        ///< checked; only of a run without events, with a header
   /// The recorded sources by path, of a run that is only to be ended.

@@ -19,6 +19,7 @@
 #include "engine/session/parameter_prompt.h"
 #include "engine/session/repeated_command.h"
 #include "engine/session/run_services.h"
+#include "engine/session/run_variables.h"
 #include "engine/session/secret_retention.h"
 #include "engine/session/session_record.h"
 #include "engine/session/url_passwords.h"
@@ -210,7 +211,9 @@ bool PreparedRun::allow_corrections(Error& error) {
 void PreparedRun::take_inputs(RunReporter& reporter) {
   mask_url_logins(parts);
   check_limit_unchanged(options_, parts.journal.state());
+  warn_of_overridden_variables(opened, reporter);
   if (!opened.file.header) {
+    protect_inherited_logins(parts.journal);
     return;
   }
   const bool needs_inputs =
@@ -239,6 +242,7 @@ void PreparedRun::take_inputs(RunReporter& reporter) {
     parts.adapter.keep_secret(name, value);
   }
   protect_url_logins(parts.journal, opened.file.header->parameters, inputs.values);
+  protect_inherited_logins(parts.journal);
 }
 
 Task<void> PreparedRun::run_epilogue() {

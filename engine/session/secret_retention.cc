@@ -3,7 +3,6 @@
 #include <fmt/core.h>
 #include <sys/stat.h>
 
-#include <cstdlib>
 #include <filesystem>
 #include <optional>
 #include <set>
@@ -13,6 +12,7 @@
 #include "engine/base/fs/text_file.h"
 #include "engine/base/path.h"
 #include "engine/base/secrets/secret_forms.h"
+#include "engine/io/process/added_variables.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/records/recorded_values.h"
 #include "engine/journal/records/secret_records.h"
@@ -71,7 +71,7 @@ void mask_secret_variables(EngineParts& parts, std::string_view source) {
     return;
   }
   for (const lua::SecretVariable& secret : lua::find_secret_variables(source)) {
-    const char* text = std::getenv(secret.variable.c_str());
+    const char* text = find_variable(secret.variable);
     const std::string value = text == nullptr ? "" : without_line_end(text);
     if (value.size() < kShortestSecret) {
       continue;  // secret() reports it, if the run gets there

@@ -1,7 +1,6 @@
 #include "engine/session/start_command.h"
 
 #include <algorithm>
-#include <cstdlib>
 #include <map>
 #include <system_error>
 
@@ -9,6 +8,7 @@
 #include "engine/base/fs/local_path.h"
 #include "engine/base/secrets/credential_masker.h"
 #include "engine/base/text/shown_text.h"
+#include "engine/io/process/added_variables.h"
 #include "engine/recipe/parameter_value.h"
 #include "engine/recipe/path_parameters.h"
 #include "engine/recipe/profile.h"
@@ -25,7 +25,7 @@ constexpr std::string_view kHidden = "...";
 /// The recipe finds it by itself: nobody need type it, and a secret is better not typed.
 bool is_at_hand(const Parameter& declared, const std::filesystem::path& root) {
   std::error_code hidden;
-  return (!declared.env.empty() && std::getenv(declared.env.c_str()) != nullptr) ||
+  return (!declared.env.empty() && find_variable(declared.env) != nullptr) ||
          (!declared.file.empty() &&
           std::filesystem::exists(unchecked_local_path(declared.file, root), hidden));
 }

@@ -8,6 +8,7 @@
 #include "engine/base/json.h"
 #include "engine/base/secrets/protected_values.h"
 #include "engine/base/secrets/url_logins.h"
+#include "engine/io/process/program.h"
 #include "engine/recipe/parameter_declaration.h"
 #include "engine/session/engine_parts.h"
 
@@ -37,6 +38,15 @@ inline void protect_url_logins(Journal& journal, const std::vector<Parameter>& d
     if (value != values.end() && *value != parameter.fallback) {
       journal.protected_values()->add_logins(*value);
     }
+  }
+}
+
+/// Registers the passwords in the variables that commands inherit. Call it after the parameters are
+/// read, because the password of a param.url is a secret instead.
+inline void protect_inherited_logins(Journal& journal) {
+  Environment environment = Environment::inherited();
+  for (const char* const* entry = environment.pointers(); *entry != nullptr; ++entry) {
+    journal.protected_values()->add_logins(*entry);
   }
 }
 

@@ -671,7 +671,8 @@ G.random = host.random
 --- @return string
 G.uuid = host.uuid
 
---- Reads an environment variable and records its value. For secrets, use `secret` instead.
+--- Reads an environment variable and records its value, unless `env_file` supplies it.
+--- For secrets, use `secret` instead.
 --- Errors: RB1216 · RB1217
 --- ```lua
 --- local region = env('REGION', 'eu')
@@ -725,6 +726,8 @@ G.recipe = host.recipe
 ---   checked before the run starts, and by `runbook doctor`. In { version = "*", unless = "PARAM" }, the tool is not
 ---   needed if that parameter is set; with = { context = "PARAM" } passes a parameter to the tool's checks. With
 ---   when = { PARAM = "VALUE" }, only `runbook doctor` checks the tool, and only for that value
+--- @field env_file? string|string[] files of NAME=VALUE lines, such as '.env', whose variables the whole run gets. The
+---   environment overrides them, and a later file overrides an earlier one
 --- @field target? fun(p: table): any identifies the system that the run acts on; recorded, and compared on resume
 --- @field lock? string|fun(p: table): string lock name; only one run at a time can hold the lock
 --- @field on_replay? 'reuse'|'repeat'|'ask' the default of the step option on_replay

@@ -1,5 +1,6 @@
-// Sends random secrets through shell traces, files, a URL and a commit, locally and over a real sshd. Needs root.
+// Sends random secrets through shell traces, files, an env file, URLs and a commit, locally and over a real sshd. Needs root.
 import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 
 import { startHost } from '../modules/ssh/planning.mjs';
@@ -24,7 +25,8 @@ export -p
 set
 printf %s "$PW" | sha256sum >digest-$NAME`;
 
-const RECIPE = `local p = recipe { params = { pw = param.secret { env = 'PW' }, url = param.string { env = 'DATABASE_URL' } } }
+const RECIPE = `local p = recipe { env_file = 'run.env', params = { pw = param.secret { env = 'PW' }, url = param.string { env = 'DATABASE_URL' } } }
+secret('token', { env = 'FILE_TOKEN' })
 local fs, git, process = require 'fs', require 'git', require 'process'
 local host = require('ssh').host 'server'
 local function options(name, more)
@@ -33,6 +35,7 @@ local function options(name, more)
 end
 local script = [[${SCRIPT}]]
 step('local', function() return process.sh(options('local', { script })).stderr end)
+step('env file', function() return process.sh('set -x; printf %s "$FILE_TOKEN$FILE_URL$INHERITED_URL" | sha256sum >file-digest').stderr end)
 step('remote', function() return host:sh(script, options('once', {})).stderr end)
 step('idempotent', function() return host:sh(script, options('idempotent', { idempotent = true })).stdout end)
 step('files', function()
@@ -56,8 +59,11 @@ for (const locale of ['C', 'C.UTF-8']) {
     for (const lists of [[NON_ASCII], [QUOTES, QUOTES, NON_ASCII], [QUOTES, NON_ASCII, CONTROLS, ['\n']]]) {
       const PW = generate(random, ...lists);
       const DATABASE_URL = `postgres://app:${generate(random, ["'", '"', '$', '%40', '!'], NON_ASCII)}@db/shop`;
-      Object.assign(project.env, { PW, DATABASE_URL });
-      const context = `seed ${seed}: ${JSON.stringify([PW, DATABASE_URL])}`;
+      const [FILE_URL, INHERITED_URL] = ['file', 'shell'].map((user) => `amqp://${user}:${generate(random, ['"', '$', '%40', '!'], NON_ASCII)}@mq`);
+      const FILE_TOKEN = generate(random, ['"', '`', '$', '\\', ' '], NON_ASCII, ['\n']);
+      project.write('run.env', `FILE_TOKEN='${FILE_TOKEN}'\nFILE_URL='${FILE_URL}'\n`, 0o600);
+      Object.assign(project.env, { PW, DATABASE_URL, INHERITED_URL });
+      const context = `seed ${seed}: ${JSON.stringify([PW, DATABASE_URL, FILE_TOKEN, FILE_URL, INHERITED_URL])}`;
       await project.sh('rm -f work/app.env home/app.env');
 
       const { code, output } = await project.runbook('run', '--fresh', 'r.lua');
@@ -74,6 +80,7 @@ for (const locale of ['C', 'C.UTF-8']) {
         find . -perm -004 ${search} || :`), '', context);
       assert.equal(await project.sh('git -C origin.git log --all --format=%s'), 'Start');
       for (const file of ['work/app.env', 'home/app.env']) assert.equal(project.read(file), `PASSWORD=${PW}`, context);
+      assert.equal(project.read('file-digest').slice(0, 64), createHash('sha256').update(FILE_TOKEN + FILE_URL + INHERITED_URL).digest('hex'), context);
       await project.sh('for file in digest-* home/digest-*; do printf %s "$PW" | sha256sum | cmp - $file; done');
     }
   });

@@ -5,6 +5,7 @@
 #include "engine/advice/next_commands.h"
 #include "engine/base/duration.h"
 #include "engine/base/numbers/hash.h"
+#include "engine/base/secrets/url_logins.h"
 #include "engine/base/text/value_outline.h"
 #include "engine/journal/loops/tolerated_items.h"
 #include "engine/operator/typed_answer.h"
@@ -29,7 +30,7 @@ std::string pretty(const Json& value) {
 void add_map(std::string& page, std::string_view title, const std::map<std::string, Json>& values) {
   Rows rows;
   for (const auto& [name, value] : values) {
-    rows.emplace_back(name, one_line(value_text(value), 1000));
+    rows.emplace_back(name, one_line(value_text(mask_url_passwords(value)), 1000));
   }
   if (!rows.empty()) {
     page += fmt::format("\n{}\n{}", title, aligned(rows, "  "));

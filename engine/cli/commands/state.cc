@@ -8,6 +8,7 @@
 #include "engine/base/advice.h"
 #include "engine/base/advice_text.h"
 #include "engine/base/error.h"
+#include "engine/base/secrets/url_logins.h"
 #include "engine/base/text/normal_form.h"
 #include "engine/base/text/suggestion.h"
 #include "engine/cli/shared/chosen_run.h"
@@ -35,7 +36,7 @@ std::string entry_text(const StateEntry& entry) {
   if (is_removed(entry)) {
     return "(removed)";
   }
-  return one_line(value_text(parse_json(entry.value, entry.key)), 400);
+  return one_line(value_text(mask_url_passwords(parse_json(entry.value, entry.key))), 400);
 }
 
 std::string entry_line(const StateEntry& entry, std::string_view head) {

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstdlib>
 #include <filesystem>
 #include <set>
 #include <system_error>
@@ -16,7 +15,9 @@
 #include "engine/base/text/suggestion.h"
 #include "engine/check/recipe_calls.h"
 #include "engine/cli/doctor/doctor_tools.h"
+#include "engine/io/process/added_variables.h"
 #include "engine/module/module.h"
+#include "engine/recipe/env_variables.h"
 #include "engine/recipe/header_reader.h"
 #include "engine/recipe/libraries.h"
 #include "engine/recipe/project.h"
@@ -36,7 +37,7 @@ Finding does_not_load(const Error& error) {
 }
 
 std::optional<std::string> variable(const std::string& name) {
-  const char* text = std::getenv(name.c_str());
+  const char* text = find_variable(name);
   return text == nullptr ? std::nullopt : std::optional<std::string>(text);
 }
 
@@ -283,6 +284,12 @@ void look_at_recipe(const std::vector<Module>& modules, const Project& project,
     return;
   }
   const Header& header = *loaded;
+  std::unique_ptr<AddedVariables> variables;
+  try {
+    variables = load_env_files(header, project.root);
+  } catch (const Error& error) {
+    findings.push_back(wrong("recipe", error));
+  }
   const auto value = [&](const std::string& parameter) {
     const auto declared = std::ranges::find(header.parameters, parameter, &Parameter::name);
     return value_of(*declared, typed);  // the header was refused if it names no parameter

@@ -15,6 +15,7 @@
 #include "engine/base/store_variables.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/base/text/utf8.h"
+#include "engine/io/process/added_variables.h"
 #include "engine/io/process/boost_process.h"
 #include "engine/io/process/process.h"
 #include "engine/io/process/process_table.h"
@@ -131,6 +132,9 @@ Environment Environment::inherited() {
   Environment environment;
   for (const bp::environment::key_value_pair_view entry : bp::environment::current()) {
     environment.entries_.emplace_back(entry.c_str());
+  }
+  for (const auto& [name, value] : added_variables()) {
+    environment.set(name, value);
   }
   // The debug log of a nested runbook would displace the error in its step's output.
   environment.unset("RUNBOOK_LOG");

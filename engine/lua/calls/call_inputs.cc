@@ -1,6 +1,8 @@
 #include "engine/lua/calls/call_inputs.h"
 
+#include <algorithm>
 #include <functional>
+#include <iterator>
 #include <set>
 #include <string>
 #include <string_view>
@@ -12,8 +14,10 @@
 #include "engine/base/fs/file.h"
 #include "engine/base/log.h"
 #include "engine/base/path.h"
+#include "engine/base/secrets/secret_parts.h"
 #include "engine/files/git/tracked_files.h"
 #include "engine/files/inputs/read_watch.h"
+#include "engine/io/process/added_variables.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/lua/calls/call_stack.h"
 #include "engine/step/replay/attempt_replay.h"
@@ -77,7 +81,7 @@ void add_secret_parameters(const Session& session, const Json& value,
   if (text != nullptr && session.vault.mentions(*text)) {
     for (const auto& secret : session.state().created.secrets.items()) {
       if (text->find(session.vault.placeholder(secret.key())) != std::string::npos) {
-        names.insert(secret.key().substr(0, secret.key().find('.')));  // of a part of a URL
+        names.insert(parameter_of_secret(secret.key()));
       }
     }
     for (const auto& secret : session.vault.known()) {
@@ -144,6 +148,11 @@ void track_inputs(lua_State* L, Session& session, const Scope& scope, const Prim
     return;
   }
   const Attempt& attempt = *scope.attempt;
+  const bool is_command = options.contains("argv") || options.contains("script");
+  const bool uses_variables = is_command || !primitive.module->tools.empty();
+  if (uses_variables && !scope.in_step()) {
+    track_env_files(L, session, scope);
+  }
   if (scope.mode == Mode::look && !scope.in_step() && session.dry_run == nullptr &&
       is_in_recipe_setup(L) && !reads_no_input(L, session, attempt, primitive, options)) {
     for (const std::string& path : declared_inputs(session.settings.root, function, options)) {
@@ -160,7 +169,7 @@ void track_inputs(lua_State* L, Session& session, const Scope& scope, const Prim
   CallUsage call{.has_effect = effect != Effect::read && !function.reverts_nothing &&
                                !function.replay.is_temporary,
                  .is_once = effect == Effect::once,
-                 .is_command = options.contains("argv") || options.contains("script"),
+                 .is_command = is_command,
                  .is_nested = is_call_of_module(attempt)};
   if (!call.is_nested) {
     call.exports_output = options.contains("stdout_file");
@@ -172,7 +181,25 @@ void track_inputs(lua_State* L, Session& session, const Scope& scope, const Prim
       call.patterns = function.listed_patterns(session.settings.root, options);
     }
   }
+  if (uses_variables) {
+    std::ranges::move(added_variable_files(), std::back_inserter(call.inputs));
+  }
   session.inputs.add_call(*step, call);
+}
+
+void track_env_files(lua_State* L, Session& session, const Scope& scope) {
+  if (session.dry_run != nullptr || session.settings.replay_only) {
+    return;
+  }
+  if (!scope.in_step() && (scope.mode == Mode::act || is_in_recipe_setup(L))) {
+    for (const std::string& path : added_variable_files()) {
+      session.inputs.add_setup_input(path);
+    }
+  } else if (scope.in_step() && scope.mode == Mode::act) {
+    if (const StepState* step = session.state().find_step(scope.attempt->path)) {
+      session.inputs.add_call(*step, {.inputs = added_variable_files(), .is_nested = true});
+    }
+  }
 }
 
 const StepState* observed_step(const Session& session, const Scope* scope, Call& call) {

@@ -18,6 +18,9 @@ bool is_in_recipe_setup(lua_State* L);
 void track_inputs(lua_State* L, Session& session, const Scope& scope, const Primitive& primitive,
                   const Json& options);
 
+/// Records that the calling code has read a variable that the recipe's env files decide.
+void track_env_files(lua_State* L, Session& session, const Scope& scope);
+
 /// Returns the step for which the reads of this call's command count; null if they count for none.
 /// A module's command has begin_tool_reads() instead, and a command with `keep` reads credentials.
 const StepState* observed_step(const Session& session, const Scope* scope, Call& call);

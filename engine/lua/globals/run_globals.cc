@@ -8,6 +8,7 @@
 
 #include "engine/base/fs/file.h"
 #include "engine/base/fs/local_path.h"
+#include "engine/base/secrets/url_logins.h"
 #include "engine/lua/globals/child_globals.h"
 #include "engine/lua/globals/known_options.h"
 #include "engine/lua/globals/note_options.h"
@@ -202,11 +203,12 @@ int global_attach(Globals& globals, lua_State* L) {
           std::function<void()> read = [&] {
             content = globals.session.vault.conceal(
                 std::string_view(read_file(local_path(name, globals.hooks.root, "attach"))));
+            content = globals.session.redactor.redact(content);  // the passwords of URLs
           };
           co_await globals.session.loop.blocking(std::move(read));
           added = event::AttachmentAdded{.name = name,
                                          .blob = {},
-                                         .caption = caption.get<std::string>(),
+                                         .caption = mask_url_passwords(caption).get<std::string>(),
                                          .size = content.size()};
           added->blob = globals.session.journal.put_blob(std::move(content));
           globals.session.journal.append(*added, scope.path, scope.attempt->number);

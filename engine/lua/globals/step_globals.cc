@@ -9,6 +9,7 @@
 
 #include "engine/base/duration.h"
 #include "engine/base/path.h"
+#include "engine/lua/globals/item_keys.h"
 #include "engine/lua/globals/rollout_globals.h"
 #include "engine/lua/globals/step_arguments.h"
 #include "engine/lua/lazy.h"
@@ -20,6 +21,16 @@
 
 namespace runbook::lua {
 namespace {
+
+/// An item that an earlier version has recorded with a password keeps its name.
+std::string item_segment(Globals& globals, const std::string& loop, const std::string& key) {
+  const std::string masked = masked_item_key(key);
+  const bool is_recorded =
+      masked != key &&
+      globals.session.state().find_step(
+          join_path(join_path(globals.scheduler.scope().path, loop), escape_key(key))) != nullptr;
+  return key_segment(is_recorded ? key : masked);
+}
 
 /// What each and parallel have beside the options of a step.
 const std::vector<std::string_view> kFanOutOptions{"key",          "jobs",  "keep_going", "batches",
@@ -202,7 +213,7 @@ int global_fan_out(Globals& globals, lua_State* L) {
     FanOutItem& item = items.emplace_back();
     item.step = pattern;
     item.step.kind = Kind::item;
-    item.step.segment = key_segment(keys.back());
+    item.step.segment = item_segment(globals, fan.segment, keys.back());
     if (old.is_array()) {
       item.step.options.renamed_from = old[static_cast<std::size_t>(index) - 1].get<std::string>();
     }

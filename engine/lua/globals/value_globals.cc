@@ -2,7 +2,6 @@
 
 #include <fmt/core.h>
 
-#include <cstdlib>
 #include <filesystem>
 #include <system_error>
 
@@ -12,13 +11,14 @@
 #include "engine/base/fs/local_path.h"
 #include "engine/base/fs/text_file.h"
 #include "engine/base/id.h"
-#include "engine/base/secrets/protected_values.h"
 #include "engine/base/secrets/secret_forms.h"
 #include "engine/base/secrets/secret_name.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/base/text/valid_text.h"
 #include "engine/base/tick_key.h"
+#include "engine/io/process/added_variables.h"
 #include "engine/journal/records/kinds.h"
+#include "engine/lua/calls/call_inputs.h"
 #include "engine/lua/calls/secrets/resumed_secrets.h"
 #include "engine/lua/globals/known_options.h"
 #include "engine/lua/state.h"
@@ -121,25 +121,29 @@ int global_env(Globals& globals, lua_State* L) {
     return scope.mode != Mode::look &&
            records::kEnvDefault.find(session.state(), scope.path, "=" + *name).value_or(false);
   };
-  ProtectedValues* protected_values = session.journal.protected_values();
-  if (const char* text = std::getenv(name->c_str());
-      text != nullptr && protected_values != nullptr) {
-    protected_values->add_logins(text);
-  }
-  Json value = recorded_value(session, scope, "env", *name, [&]() -> Json {
-    const char* text = std::getenv(name->c_str());
+  // A value from an env file is not recorded, so that it follows a correction like the commands do.
+  const bool follows_files =
+      is_left_to_env_files(*name) &&
+      records::results_of("env").find(session.state(), scope.path, "=" + *name) == nullptr;
+  const auto read = [&]() -> Json {
+    const char* text = find_variable(*name);
     refuse_secret_variable(*name, text, globals.hooks.root);
     if (text == nullptr && fallback.is_null()) {
       refuse(Code::environment_unset, fmt::format("the environment variable {} is not set", *name));
     }
-    if (scope.mode != Mode::look && !session.settings.replay_only &&
+    if (scope.mode != Mode::look && !session.settings.replay_only && !follows_files &&
         has_used_default() != (text == nullptr)) {
       session.journal.append(records::kEnvDefault.event(text == nullptr, "=" + *name), scope.path);
     }
     return text == nullptr ? fallback : Json(session.vault.conceal(std::string_view(text)));
-  });
+  };
+  if (follows_files) {
+    track_env_files(L, session, scope);
+  }
+  Json value = follows_files ? read() : recorded_value(session, scope, "env", *name, read);
   // A default is a constant of the recipe, so it follows an edit.
-  if (!fallback.is_null() && !session.state().edits.empty() && has_used_default()) {
+  if (!follows_files && !fallback.is_null() && !session.state().edits.empty() &&
+      has_used_default()) {
     value = fallback;
   }
   return globals.scheduler.at_once(L, [&](lua_State* state) {
@@ -184,7 +188,7 @@ ReadSecret read_secret(const Globals& globals, const std::string& name, const st
     read.source = "profile " + name;
   } else if (!variable.empty()) {
     read.source = "env " + variable;
-    if (const char* text = std::getenv(variable.c_str())) {
+    if (const char* text = find_variable(variable)) {
       read.as_first_read = text;
       read.value = without_line_end(text);
     }

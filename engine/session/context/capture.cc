@@ -70,8 +70,8 @@ SessionContext capture_context(const PreparedRun& run, const RunOptions& options
   if (options.call_answers != nullptr) {
     return context;  // with mocks, the run acts on no real system
   }
-  context.variables =
-      system_variables(options.root, [&run](const std::string& name, std::string_view value) {
+  context.variables = system_variables(
+      options.root, added_variables(), [&run](const std::string& name, std::string_view value) {
         return run.parts.vault.is_masked_in(mask_credentials(value)) ||
                run.parts.vault.name_of(value) || is_secret_source(run, name);
       });
@@ -191,13 +191,14 @@ bool is_own_commit(const RunState& state, const std::optional<GitState>& git) {
 
 }  // namespace
 
-SessionContext ambient_context(const std::filesystem::path& root, const RunState& state) {
+SessionContext ambient_context(const std::filesystem::path& root, const RunState& state,
+                               const VariableValues& from_files) {
   const SessionContext recorded = recorded_context(state).value_or(SessionContext());
   SessionContext context;
   if (recorded.variables) {
     const SessionContext::Values& before = *recorded.variables;
-    context.variables =
-        system_variables(root, [&before](const std::string& name, std::string_view /*value*/) {
+    context.variables = system_variables(
+        root, from_files, [&before](const std::string& name, std::string_view /*value*/) {
           return before.contains(name) && before.at(name) == SessionContext::kSecret;
         });
   }

@@ -5,6 +5,7 @@
 #include <optional>
 #include <vector>
 
+#include "engine/io/process/added_variables.h"
 #include "engine/io/task.h"
 #include "engine/journal/records/session_context.h"
 #include "engine/session/context/differences.h"
@@ -15,9 +16,11 @@ namespace runbook {
 class PreparedRun;
 class Stops;
 
-/// Returns the variables of this process and the Git state of the project in `root`, for a
-/// comparison with recorded_context(state). Waits up to a few seconds for git. Thread-safe.
-SessionContext ambient_context(const std::filesystem::path& root, const RunState& state);
+/// Returns the variables of this process and of the env files, and the Git state of the project in
+/// `root`, for a comparison with recorded_context(state). Waits up to a few seconds for git.
+/// Thread-safe.
+SessionContext ambient_context(const std::filesystem::path& root, const RunState& state,
+                               const VariableValues& from_files);
 
 /// Returns a difference if the commit changed while the latest session ran, and no result of that
 /// session names the new one.

@@ -1,9 +1,8 @@
 #include "engine/session/context/parameters.h"
 
-#include <cstdlib>
-
 #include "engine/base/numbers/hash.h"
 #include "engine/base/text/valid_text.h"
+#include "engine/io/process/added_variables.h"
 #include "engine/session/context/variables.h"
 
 namespace runbook {
@@ -11,7 +10,7 @@ namespace {
 
 /// Returns "" if the variable is not set. Only a possible password needs the slow fingerprint.
 std::string variable_fingerprint(const Parameter& parameter, const SecretVault& vault) {
-  const char* text = std::getenv(parameter.env.c_str());
+  const char* text = find_variable(parameter.env);
   if (text == nullptr) {
     return {};
   }

@@ -101,11 +101,15 @@ bool is_system_variable(std::string_view name) {
 }
 
 SessionContext::Values system_variables(
-    const std::filesystem::path& root,
+    const std::filesystem::path& root, const VariableValues& fallbacks,
     const std::function<bool(const std::string& name, std::string_view value)>& is_secret) {
   SessionContext::Values variables;
   for (const char* name : kSystemVariables) {
     const char* text = std::getenv(name);
+    if (const auto fallback = fallbacks.find(name);
+        text == nullptr && fallback != fallbacks.end()) {
+      text = fallback->second.c_str();
+    }
     if (text == nullptr || *text == '\0') {
       continue;
     }

@@ -11,6 +11,7 @@
 #include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/lua/error_value.h"
+#include "engine/lua/globals/item_keys.h"
 #include "engine/lua/globals/setup_results.h"
 #include "engine/lua/lazy.h"
 #include "engine/lua/loader.h"
@@ -20,6 +21,7 @@
 #include "engine/lua/values.h"
 #include "engine/recipe/project.h"
 #include "engine/recipe/pure_primitives.h"
+#include "engine/session/edits/evaluated_values.h"
 #include "engine/session/session_record.h"
 #include "engine/step/recorded_ends.h"
 
@@ -59,7 +61,8 @@ int push_empty_userdata(lua_State* L) {
 // path(scope, name, is_key)
 int push_step_path(lua_State* L) {
   const std::string name = lua::text_at(L, 2);
-  lua::push(L, join_path(lua::text_at(L, 1), lua_toboolean(L, 3) != 0 ? escape_key(name) : name));
+  lua::push(L, join_path(lua::text_at(L, 1),
+                         lua_toboolean(L, 3) != 0 ? escape_key(lua::masked_item_key(name)) : name));
   return 1;
 }
 
@@ -279,15 +282,8 @@ class EvaluationPass {
 
   // recorded(scope, function, key): the value, and whether it was the default of `env`
   int recorded(lua_State* L) const {
-    const RunState& state = session_.state();
     const std::string scope = present_path(L);
-    const std::string key = lua::text_at(L, 3);
-    const Json* value = records::results_of(lua::text_at(L, 2)).find(state, scope, key);
-    if (value != nullptr) {
-      lua::push(L, *value);
-      lua_pushboolean(L, records::kEnvDefault.find(state, scope, key).value_or(false) ? 1 : 0);
-    }
-    return value == nullptr ? 0 : 2;
+    return push_evaluated_value(L, session_, scope, lua::text_at(L, 2), lua::text_at(L, 3));
   }
 
   /// Returns null if there is none. An edit may shift the positions of the calls.

@@ -17,6 +17,7 @@
 #include "engine/base/fs/memory_file.h"
 #include "engine/base/fs/text_file.h"
 #include "engine/base/store_variables.h"
+#include "engine/io/process/added_variables.h"
 #include "engine/io/process/launcher.h"
 #include "engine/io/process/program.h"
 
@@ -67,6 +68,9 @@ void wait_for_password_command(const LaunchResult& child, const FileDescriptor& 
 std::string run_password_command(const std::string& command, const std::filesystem::path& directory,
                                  std::chrono::milliseconds timeout) {
   Environment environment = Environment::inherited();
+  for (const auto& added : added_variables()) {  // a reconnection must log in as the first one did
+    environment.unset(added.first);
+  }
   if (const char* user = std::getenv(kStateUserVariable)) {
     environment.set(kStateUserVariable, user);
   }

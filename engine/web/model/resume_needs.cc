@@ -15,6 +15,7 @@
 #include "engine/base/advice_text.h"
 #include "engine/base/error.h"
 #include "engine/base/fs/local_path.h"
+#include "engine/base/log.h"
 #include "engine/base/numbers/hash.h"
 #include "engine/base/text/normal_form.h"
 #include "engine/journal/records/kinds.h"
@@ -23,6 +24,7 @@
 #include "engine/lua/calls/secrets/resumed_secrets.h"
 #include "engine/operator/typed_secrets.h"
 #include "engine/recipe/configuration.h"
+#include "engine/recipe/env_variables.h"
 #include "engine/recipe/header_reader.h"
 #include "engine/session/answer_obstacles.h"
 #include "engine/session/context/capture.h"
@@ -35,8 +37,14 @@ namespace runbook::web {
 
 namespace {
 
-bool is_variable_set(const std::string& name) {
-  return !name.empty() && std::getenv(name.c_str()) != nullptr;
+/// The session itself reports a file that is missing or invalid.
+VariableValues variables_of_env_files(const Header& header, const RunPlace& place) {
+  try {
+    return read_env_files(header, place.root, MissingEnvFile::skipped);
+  } catch (const Error& error) {
+    log_debug(error.message);
+    return {};
+  }
 }
 
 Profile profile_of_run(const RunState& state, const RunPlace& place) {
@@ -46,8 +54,12 @@ Profile profile_of_run(const RunState& state, const RunPlace& place) {
   return read_configuration(place.root).profiles[state.created.profile.get<std::string>()];
 }
 
-void add_missing_secrets(ResumeNeeds& needs, const Site& site, const RunState& state,
-                         const RunPlace& place, Profile profile) {
+void add_missing_secrets(ResumeNeeds& needs, const Header& header, const RunState& state,
+                         const RunPlace& place, const VariableValues& from_files) {
+  Profile profile = profile_of_run(state, place);
+  const auto is_variable_set = [&from_files](const std::string& name) {
+    return std::getenv(name.c_str()) != nullptr || from_files.contains(name);
+  };
   const auto exists = [&place](const std::string& file) {
     std::error_code unreadable;
     return !file.empty() &&
@@ -57,8 +69,6 @@ void add_missing_secrets(ResumeNeeds& needs, const Site& site, const RunState& s
     return source.command.empty() && !is_variable_set(source.env) && !exists(source.file);
   };
   std::map<std::string, std::string> fingerprints = secret_fingerprints(state);
-  const Header header =
-      read_recipe_file(place.root, place.recipe, site.modules).header.value_or(Header());
   for (const Parameter& parameter : header.parameters) {
     const std::string& name = parameter.name;
     if (parameter.type != ParameterType::secret ||
@@ -137,11 +147,14 @@ std::vector<ContextDifference> examine_local_run(ResumeNeeds& needs, const Site&
   const RunPlace place = place_of(site.project, store, run.facts.row);
   warn_of_newer_run(needs, site, store, run.facts.row, place);
   const Profile profile = profile_of_run(state, place);
+  Header header;
   {
     const std::lock_guard lock(site.lua);
     compare_sources(needs, site, state, place);
-    add_missing_secrets(needs, site, state, place, profile);
+    header = read_recipe_file(place.root, place.recipe, site.modules).header.value_or(Header());
   }
+  const VariableValues from_files = variables_of_env_files(header, place);
+  add_missing_secrets(needs, header, state, place, from_files);
   const std::optional<SessionContext> recorded = recorded_context(state);
   const bool is_demo = !state.created.mocked.is_null();
   // A run without a context is from a version that did not record who started it.
@@ -150,7 +163,7 @@ std::vector<ContextDifference> examine_local_run(ResumeNeeds& needs, const Site&
   if (!recorded) {
     return {};
   }
-  auto differences = context_differences(*recorded, ambient_context(place.root, state));
+  auto differences = context_differences(*recorded, ambient_context(place.root, state, from_files));
   if (const auto change = commit_change_in_session(state)) {
     differences.push_back(*change);
   }

@@ -166,6 +166,36 @@ describe('submissions', () => {
     assert.deepEqual(team.effects(), ['pay', 'clean']);
   });
 
+  test('a job gets the env file, and the journal has no password of a URL', async (t) => {
+    const team = cluster.team(t);
+    const recipe = `local p = recipe { env_file = 'prod.env', params = { key = param.secret { env = 'API_KEY' },
+        db = param.string { env = 'DB' }, queue = param.string {} } }
+      effect('first', 'echo "$STAGE $PGPORT" >>${team.node.path('seen')}')
+      gate 'go'
+      step('use', function() require('process').sh { 'echo "$A" >>${team.node.path('seen')}', env = { A = p.db .. ' ' .. p.queue .. ' ' .. p.key } } end)`;
+    const [db, queue] = ['postgres://app:file-password@db/shop', 'amqp://app:typed-password@mq'];
+    const variables = `STAGE=live\nPGPORT=1\nPGOPTIONS=--invalid\nAPI_KEY=key-in-the-file\nDB=${db}\n`;
+    const without = await team.checkout(recipe);
+    without.write('prod.env', variables);
+    await expectExit(without.runbook('run', 'r.lua', '--on', 'prod', '-p', `queue=${queue}`), 2, /would not have the recipe's env_file prod.env/);
+
+    const alice = await team.checkout(recipe, { settings: { include: ['prod.env'] } });
+    alice.write('prod.env', variables);
+    const run = await alice.submit('-p', `queue=${queue}`);
+    await expectExit(team.job(run, 1)(), 10);
+    alice.write('prod.env', variables.replace('shop', 'shop2'));
+    await expectExit(alice.runbook('resume', run, '--detach', '--update', '-p', `queue=${queue}`), 0);
+    await expectExit(team.job(run, 2)(), 12, /db has changed/);
+    await expectExit(alice.runbook('resume', run, '--detach', '--may-change', 'db'), 0);
+    await expectExit(team.job(run, 3)(), 11, /prod.env has changed/);
+    await expectExit(alice.runbook('resume', run, '--detach', '--may-change', 'db', '--reuse', 'first'), 0);
+    await expectExit(team.job(run, 4)(), 10);
+    await expectExit(alice.runbook('approve', run, 'go'), 0);
+    await expectExit(team.job(run, 5)(), 0);
+    assert.deepEqual(team.node.lines('seen'), ['live 1', `${db}2 ${queue} key-in-the-file`]);
+    assert.doesNotMatch(await cluster.db.dump(), /file-password|typed-password|key-in-the-file/);
+  });
+
   test('a run takes its parameters from the submitter, and its secrets from the cluster', async (t) => {
     const team = cluster.team(t);
     const alice = await team.checkout(`

@@ -48,6 +48,33 @@ for (const [source, head, env, ...args] of [
   });
 }
 
+test('a password that a command inherits reaches neither a log, a result, an attachment nor the name of an item', async (t) => {
+  const project = new Project(t, { DATABASE_URL: URL });
+  project.write('r.lua', `local sh = require('process').sh
+    local url = step('print', function() return sh 'echo "$DATABASE_URL" | tee url.txt'.text end)
+    step('attach', function() attach('url.txt', { caption = url }) end)
+    local results = each('migrate', { url }, { limit = 'optional' }, function(item) return sh { 'echo "$U" | tee -a seen', env = { U = item } }.text end)
+    step('check', function() sh { 'test -e ready', reads = true } end)
+    output { is_whole = results[url] == url }`);
+  let shown = await project.exits(1, 'run', 'r.lua', '-v', '--limit', 'postgres*');
+  project.write('ready', '');
+  project.write('r.lua', `${project.read('r.lua')} step('appended', function() end)`);
+  shown += await project.exits(0, 'resume');
+  assert.match(shown, /is_whole: +true/);
+  assert.deepEqual(project.lines('seen'), [URL]);
+  for (const command of ['logs @last', 'status @last --output json', 'report @last --file -']) shown += await project.exits(0, ...command.split(' '));
+  assert.ok(!shown.includes(PASSWORD), shown);
+  assert.equal(await project.sh(`grep -rl ${PASSWORD} .runbook || :`), '');
+});
+
+test('the project state keeps a URL whole, and only its listings mask the password', async (t) => {
+  const project = new Project(t, { DATABASE_URL: URL });
+  project.write('r.lua', `${PARAMETER} step('save', function() require('state').put('db', url) end)`);
+  await project.exits(0, 'run', 'r.lua');
+  assert.match(await project.exits(0, 'state'), /app:\[secret\]@db/);
+  assert.equal(await project.exits(0, 'state', 'db'), `${URL}\n`);
+});
+
 test('a changed password is reported without either value', async (t) => {
   const project = projectWith(t, PARAMETER, { DATABASE_URL: URL });
   await project.exits(1, 'run', 'r.lua');

@@ -4,7 +4,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <cstdlib>
 #include <limits>
 #include <set>
 #include <vector>
@@ -13,6 +12,7 @@
 #include "engine/base/fs/local_path.h"
 #include "engine/base/fs/text_file.h"
 #include "engine/base/secrets/secret_forms.h"
+#include "engine/io/process/added_variables.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/lua/calls/secrets/secret_numbers.h"
 
@@ -72,7 +72,7 @@ std::set<std::string> source_values(const Session& session, const std::string& s
     return value ? std::set{*value} : std::set<std::string>();
   }
   if (source.starts_with(kEnvSource)) {
-    const char* text = std::getenv(source.substr(kEnvSource.size()).c_str());
+    const char* text = find_variable(source.substr(kEnvSource.size()));
     return text == nullptr ? std::set<std::string>() : readings_of(text);
   }
   if (!source.starts_with(kFileSource)) {
@@ -95,6 +95,9 @@ std::set<std::string> source_values(const Session& session, const std::string& s
 
 std::set<std::string> environment_values() {
   std::set<std::string> values;
+  for (const auto& added : added_variables()) {
+    values.merge(readings_of(added.second));
+  }
   for (char** entry = environ; *entry != nullptr; ++entry) {
     const std::string text = *entry;
     values.merge(readings_of(text.substr(text.find('=') + 1)));
