@@ -10,4 +10,4 @@ runbook_library(runbook_io HOT
     rpc/chain_genesis.cc rpc/chain_resets.cc rpc/node_answer.cc rpc/chain_forks.cc rpc/read_relay.cc process/git_query.cc
     process/added_variables.cc
   LINK runbook_base dependency_boost
-  PRIVATE dependency_boost_process dependency_curl dependency_openssl ${CMAKE_DL_LIBS})
+  PRIVATE dependency_boost_process dependency_curl ${CMAKE_DL_LIBS})

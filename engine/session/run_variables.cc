@@ -92,6 +92,7 @@ void record_env_files(EngineParts& parts) {
       (recorded && last_step_event(state) < state.starts.back())) {
     return;
   }
+  parts.session.inputs.record_env_file_names();
   if (const std::string present = parts.vault.fingerprint(env_files_content());
       recorded != present) {
     parts.journal.append(records::kEnvFiles.event(present));

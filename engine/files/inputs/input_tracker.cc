@@ -10,6 +10,8 @@
 #include "engine/base/text/utf8.h"
 #include "engine/files/git/tracked_files.h"
 #include "engine/files/inputs/baseline_keeper.h"
+#include "engine/io/process/added_variables.h"
+#include "engine/journal/records/env_file_records.h"
 #include "engine/journal/records/file_changes.h"
 
 namespace runbook {
@@ -214,7 +216,29 @@ void InputTracker::set_earlier_checkout(std::shared_ptr<const EarlierCheckout> c
   baseline_->earlier = std::move(checkout);
 }
 
+void InputTracker::record_env_file_names() {
+  const RunState& state = journal_.state();
+  std::vector<std::string> names;
+  for (const std::string& path : added_variable_files()) {
+    names.push_back(track(path));
+  }
+  const std::vector<std::string> earlier =
+      records::kEnvFileNames.find(state).value_or(std::vector<std::string>());
+  if (names == earlier) {
+    return;
+  }
+  for (const std::string& name : earlier) {
+    FileChange change = records::kFileChange.find(state, name).value_or(FileChange());
+    change.inputs.insert(name);
+    change.versions.try_emplace(0, dump_json(earlier));
+    change.versions[state.last + 1] = dump_json(names);
+    journal_.append(records::kFileChange.event(change, name));
+  }
+  journal_.append(records::kEnvFileNames.event(names));
+}
+
 std::vector<std::string> InputTracker::compare() {
+  record_env_file_names();
   const RunState& state = journal_.state();
   const InputHistory history(state);
   for (const StepState& step : state.steps) {

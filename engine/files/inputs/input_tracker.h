@@ -76,6 +76,9 @@ class InputTracker {
   /// Takes a baseline while no step acts, so that compare() treats a later change like one between
   /// sessions. The pause lasts until end_pause() or the next side effect.
   void pause();
+  /// Records the names of the recipe's env files. If they differ from the recorded ones, each of
+  /// those counts as changed, because its users would now get other variables.
+  void record_env_file_names();
   void end_pause() { is_paused_ = false; }
   bool is_paused() const { return is_paused_; }
   /// Takes the baseline for the next session. Returns notes as compare() does.

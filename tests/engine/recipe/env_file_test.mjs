@@ -198,3 +198,20 @@ test("a called recipe inherits the variables, and its own file must be one of it
   }
   assert.deepEqual(project.lines('seen'), ['staging', 'staging']);
 });
+
+test('a resume asks if the header names another file, but not if it names its first one', async (t) => {
+  const project = projectWith(t, `${HEAD} ${WRITE} ${CHECK}`);
+  project.write('production.env', 'STAGE=production\n');
+  await project.exits(1, 'run', 'r.lua');
+  project.write('r.lua', `${HEAD.replace('.env', 'production.env')} ${WRITE} ${CHECK}`);
+  project.write('ready', '');
+  assert.match(await project.exits(11, 'resume'), /RB1227 +\.env has changed[^]*--from write/);
+  await project.exits(0, 'resume', '--from', 'write');
+  assert.deepEqual(project.lines('seen'), ['staging', 'production']);
+
+  const check = `step('check', function() sh { 'test "$STAGE" = staging', reads = true } end)`;
+  project.write('r.lua', `local sh = require('process').sh ${WRITE} ${check}`);
+  await project.exits(1, 'run', 'r.lua');
+  project.write('r.lua', `${HEAD} ${WRITE} ${check}`);
+  await project.exits(0, 'resume');
+});
