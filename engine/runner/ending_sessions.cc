@@ -26,6 +26,9 @@ Task<void> RunningSession::cancel_run() {
       co_await targets_->confirm_variables(differences_, options_);
     }
   }
+  if (run_->opened.resumed && !options_.own_parameters) {
+    record_cancel(parts_, options_.reason);  // first, so that views show the session as a cancel
+  }
   begin();
   listen();
   record_cancel(parts_, options_.reason);

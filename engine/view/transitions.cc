@@ -208,7 +208,8 @@ class Wording {
     line(answer.verdict, fmt::format("{} by {}", title(event), answerer_text(answer)));
   }
   void show(const Event& /*event*/, const event::CancelRequested& cancel) {
-    line("cancel", fmt::format("by {}: {}", cancel.actor, one_line(cancel.reason)));
+    line("cancel",
+         "by " + cancel.actor + (cancel.reason.empty() ? "" : ": ") + one_line(cancel.reason));
   }
   void show(const Event& /*event*/, const event::TargetRecorded& target) {
     line("target", target_text(target.name, target.value));

@@ -6,12 +6,16 @@
 #include "engine/cli/shared/cluster_options.h"
 #include "engine/cli/shared/cluster_session.h"
 #include "engine/cli/shared/notifier.h"
+#include "engine/cli/shared/operator_secrets.h"
 #include "engine/cli/shared/profile.h"
 #include "engine/cli/shared/run_facts.h"
 #include "engine/cli/shared/session.h"
 #include "engine/cli/shared/steering_command.h"
 #include "engine/cli/shared/typed_titles.h"
 #include "engine/journal/damaged_run.h"
+#include "engine/journal/load.h"
+#include "engine/journal/submission.h"
+#include "engine/operator/typed_secrets.h"
 #include "engine/service/service.h"
 #include "engine/session/mocked_run.h"
 #include "engine/session/run_options.h"
@@ -71,6 +75,25 @@ int cancel_damaged(Context& context, const SteeringCommand& command) {
   return 0;
 }
 
+/// Returns whether the request must reach another process or a job. Otherwise this command's own
+/// session records it, so that a rejected cancel changes nothing.
+bool must_send_request(const Context& context, const SteeringCommand& command) {
+  if (command.store->driver_of(command.row.id).pid != 0 || context.arguments.has("on")) {
+    return true;
+  }
+  const RunState state = read_run_state(*command.store, command.row.id);
+  return state.sessions == 0 || runs_on_cluster(state);
+}
+
+/// A session masks only the secrets whose values it has, and a cancel may need none.
+std::string masked_reason(const SteeringCommand& command) {
+  const std::string& run = command.row.id;
+  OperatorSecrets secrets(*command.store, run, run_folder(command.project, run));
+  recognise_secrets(secrets.vault(), read_run_state(*command.store, run),
+                    command.instruction.reason);
+  return secrets.vault().conceal(command.instruction.reason);
+}
+
 int cancel_notifying(Context& context, Notifier& notifier) {
   check_cluster_options(context.arguments);
   const SteeringCommand command = begin_steering(context, Instruction::Kind::cancel);
@@ -91,22 +114,23 @@ int cancel_notifying(Context& context, Notifier& notifier) {
   if (!force) {  // before the request is recorded
     check_mocks(*command.store, command.row.id, context.arguments.has("mocks"), "cancel");
   }
+  refuse_finished(command.row);
+  const bool sends_request = !force && must_send_request(context, command);
   if (force) {
-    refuse_finished(command.row);
     refuse_driven(*command.store, command.row.id);
     if (!read_intact_run_state(*command.store, command.row.id)) {
       return cancel_damaged(context, command);
     }
-  } else if (give_instruction(context, command).by_driver) {
+  } else if (sends_request && give_instruction(context, command).by_driver) {
     return 0;
   }
   RunOptions options = session_options(context.arguments, command.project);
   resolve_step_titles(options, context, *command.store, &command.row);
   options.force = force;
-  options.seen = force ? command.instruction.seen : 0;  // otherwise already checked
+  options.seen = sends_request ? 0 : command.instruction.seen;  // a request checks it itself
   go_on_with(options, command.project, *command.store, command.row);
   options.purpose = Purpose::cancel;
-  options.reason = command.instruction.reason;
+  options.reason = sends_request ? command.instruction.reason : masked_reason(command);
   const RunReport report =
       report_session(context, command.project, notifier, *command.store, std::move(options));
   notifier.report_end(*command.store, report);

@@ -23,7 +23,7 @@ async function unfinishedRun(t, body, exit = 10) {
 }
 
 const cancel = (project, exit, flags = '') => project.exits(exit, `runbook cancel @last ${flags}`);
-const journal = (project) => project.sh('runbook show @last --output json | grep -v cancel.requested');
+const journal = (project) => project.sh('runbook show @last --output json');
 const state = async (project) => JSON.parse(await project.sh('runbook status @last --output json')).state;
 
 test('a finally handler with a mistake runs once it is corrected, and the others do not run again', async (t) => {
