@@ -10,6 +10,7 @@
 #include "engine/base/fs/installed.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/base/text/utf8.h"
+#include "engine/base/url.h"
 #include "engine/view/text_width.h"
 
 namespace runbook {
@@ -68,16 +69,28 @@ bool is_quoted_in(std::string_view message, std::string_view line) {
 
 }  // namespace
 
+std::string without_overwritten_text(std::string_view text) {
+  std::string kept;
+  while (!text.empty()) {
+    const std::string part = plain_text(take_until(text, "\r"));
+    text.remove_prefix(text.empty() ? 0 : 1);
+    if (!part.empty() && part.front() != '\n') {
+      kept.erase(kept.rfind('\n') + 1);
+    }
+    kept += part;
+  }
+  return kept;
+}
+
 std::vector<std::string> last_log_lines(const std::string& path, std::size_t count) {
   return last_lines_in_log(read_tail(path), count);
 }
 
 std::vector<std::string> last_lines_in_log(const std::string& tail, std::size_t count) {
-  const std::string text = plain_text(tail);
   std::vector<std::string> lines;
-  for (std::size_t begin = 0; begin < text.size();) {
-    const std::size_t end = std::min(text.find('\n', begin), text.size());
-    lines.push_back(without_columns(text.substr(begin, end - begin)));
+  for (std::size_t begin = 0; begin < tail.size();) {
+    const std::size_t end = std::min(tail.find('\n', begin), tail.size());
+    lines.push_back(without_overwritten_text(without_columns(tail.substr(begin, end - begin))));
     begin = end + 1;
   }
   if (lines.size() > count) {
@@ -91,7 +104,8 @@ std::vector<std::string> failure_output_lines(const Json& detail, const std::str
   std::vector<std::string> lines;
   if (detail.is_object() && detail.contains("lines") && detail["lines"].is_array()) {
     for (const Json& line : detail["lines"]) {
-      lines.push_back(one_line(value_text(line), 1000));
+      const std::string text = line.is_string() ? line.get<std::string>() : value_text(line);
+      lines.push_back(one_line(without_overwritten_text(text), 1000));
     }
   } else if (!log.empty()) {
     lines = last_log_lines(log, kLastLines);

@@ -11,6 +11,8 @@
 
 namespace runbook {
 
+/// Returns plain_text(), with only the last version of a line that carriage returns overwrite.
+std::string without_overwritten_text(std::string_view text);
 /// Returns the last lines of a step's log, at most `count` and 64 KiB, without the time and stream
 /// name before each; none if it cannot be read.
 std::vector<std::string> last_log_lines(const std::string& path, std::size_t count);
