@@ -44,20 +44,6 @@ const CallState* markable_open_call(const RunState& state, const StepState& step
   return meant == open.end() ? nullptr : *meant;
 }
 
-const CallState* call_meant(const RunState& state, const StepState& step, bool is_done) {
-  if (const CallState* open = markable_open_call(state, step)) {
-    return open;
-  }
-  const CallState* failed = markable_failure(state, step);
-  if (failed != nullptr && (has_operator_decision(step) ? is_done : !has_result(step.state))) {
-    return failed;
-  }
-  const std::vector<const CallState*> calls = state.calls_of(step);
-  const auto said = std::find_if(calls.rbegin(), calls.rend(),
-                                 [](const CallState* call) { return call->said_done.has_value(); });
-  return said == calls.rend() ? nullptr : *said;
-}
-
 Sentence marked_payment_text(const std::string& run, const std::string& step) {
   return format_sentence(
       "\nIts transaction can still be mined. The next session waits for that, and neither signs "
@@ -156,6 +142,20 @@ std::vector<std::string> skipped_with_group(const RunState& state, const StepSta
 }
 
 }  // namespace
+
+const CallState* call_meant(const RunState& state, const StepState& step, bool is_done) {
+  if (const CallState* open = markable_open_call(state, step)) {
+    return open;
+  }
+  const CallState* failed = markable_failure(state, step);
+  if (failed != nullptr && (has_operator_decision(step) ? is_done : !has_result(step.state))) {
+    return failed;
+  }
+  const std::vector<const CallState*> calls = state.calls_of(step);
+  const auto said = std::find_if(calls.rbegin(), calls.rend(),
+                                 [](const CallState* call) { return call->said_done.has_value(); });
+  return said == calls.rend() ? nullptr : *said;
+}
 
 const StepState* replayed_outer_step(const RunState& state, const StepState& step) {
   const StepState* outer = enclosing_step(state, step);

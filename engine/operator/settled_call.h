@@ -22,6 +22,9 @@ struct SettledCall {
   std::vector<std::string> nested{};  ///< the steps to which the events also apply
 };
 
+/// Returns the call to which `call-done` or `not-done` applies, or null.
+const CallState* call_meant(const RunState& state, const StepState& step, bool is_done);
+
 /// Returns the events that mark the step's first open call, or else its failed command. Without
 /// either, they correct its latest marked call; "not done" also reverts a mark or a skip of the
 /// whole step. Throws Error(nothing_asked) if the step has succeeded by itself, or has no such

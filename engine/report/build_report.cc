@@ -112,7 +112,7 @@ void add_result(ReportModel& report, const ReportSource& source, const RunFacts&
   ReportFields rows = {
       {"recipe", state.created.recipe},
       {"started", date_and_time(state.created_time) + " " + time_zone_text(state.created_time)},
-      {"by", state.created.user + "@" + state.created.host}};
+      {"by", history.starter}};
   if (!source.driven && !state.session_open && state.exit >= 0) {
     rows.emplace_back(state.finished ? "ended" : "stopped",
                       fmt::format("{}, exit code {}", date_and_time(end), state.exit));
@@ -124,7 +124,8 @@ void add_result(ReportModel& report, const ReportSource& source, const RunFacts&
     rows.push_back(std::move(row));
   }
   if (!state.finished && !source.driven && facts.outline.has_finally) {
-    rows.emplace_back("cleanup", "pending; the finally handlers run when the run ends");
+    rows.emplace_back("cleanup",
+                      "pending; when the run ends, the finally handlers that it has reached run");
   }
   if (const std::vector<std::string> steps = remaining_steps(state); !steps.empty()) {
     rows.emplace_back("not undone", fmt::format("{}: {}", report_count(steps.size(), "step"),
@@ -153,8 +154,11 @@ void add_history(ReportModel& report, const ReportSource& source) {
   }
   for (const auto& session : latest_entries(report, history.sessions, "sessions")) {
     const std::string state(phase_name(session.phase));
-    std::string description = fmt::format("{} by {}@{}", date_and_time(session.time.from),
-                                          session.started.user, session.started.host);
+    std::string description =
+        fmt::format("{} by {}", date_and_time(session.time.from), session.actor);
+    if (!session.actor.ends_with("@" + session.started.host)) {
+      description += " on " + session.started.host;
+    }
     if (session.exit >= 0) {
       description += fmt::format(", exit code {}", session.exit);
     } else if (session.phase == RunPhase::interrupted) {

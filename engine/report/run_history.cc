@@ -8,6 +8,7 @@
 
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/fold.h"
+#include "engine/journal/stops/failed_command.h"
 #include "engine/step/step_log.h"
 #include "engine/view/answered_question.h"
 
@@ -62,11 +63,18 @@ class RunHistoryReader::Fold {
  private:
   /// These can be appended long after a session was killed, so they do not show that it was alive.
   static bool is_operator_event(const Event& event) {
+    if (const auto* ended = std::get_if<event::CallEnded>(&event.payload)) {
+      return ended->settled == "mark" || ended->settled == "skip";
+    }
+    if (const auto* begun = std::get_if<event::CallBegun>(&event.payload)) {
+      return is_copy_for_mark(*begun);
+    }
     const auto is_any = [&event]<typename... Types>() {
       return (std::holds_alternative<Types>(event.payload) || ...);
     };
-    return is_any.operator()<event::AnswerRecorded, event::StepMarked, event::StepSkipped,
-                             event::CallMarked, event::CancelRequested, event::RunRewound>();
+    return is_any.
+    operator()<event::AnswerRecorded, event::StepMarked, event::StepSkipped, event::CallMarked,
+               event::CancelRequested, event::RunRewound, event::ValueRecorded>();
   }
 
   void add_pause(Timestamp from, Timestamp to) {
@@ -146,16 +154,24 @@ class RunHistoryReader::Fold {
     }
   }
 
+  void take(const event::RunCreated& created) {
+    history_.starter = created.user + "@" + created.host;
+  }
   void take(const event::SessionStarted& started) {
     end_session();
     if (is_in_session_) {
       add_pause(history_.sessions.back().time.to, now_);
     }
     is_in_session_ = true;
-    history_.sessions.push_back({.time = {now_, now_}, .started = started});
+    const std::string actor =
+        started.user + "@" + (started.options.contains("web_user") ? "web" : started.host);
+    if (history_.sessions.empty() && started.user == state_.created.user &&
+        started.options.contains("web_user")) {
+      history_.starter = actor;
+    }
+    history_.sessions.push_back({.time = {now_, now_}, .started = started, .actor = actor});
     if (started.options.is_object() && started.options.contains("undo")) {
-      decide(started.user + "@" + started.host, "started an undo", "",
-             string_field(started.options, "undo"));
+      decide(actor, "started an undo", "", string_field(started.options, "undo"));
     }
   }
   void take(const event::SessionEnded& ended) {
@@ -200,7 +216,9 @@ class RunHistoryReader::Fold {
   }
   void take(const event::StepMarked& marked) {
     end_if_waiting(marked.state);
-    const std::string word(marked.state == State::ok ? "done" : state_name(marked.state));
+    const std::string word(marked.state == State::ok            ? "done"
+                           : marked.state == State::interrupted ? "not done"
+                                                                : state_name(marked.state));
     repair(marked.actor, "marked as " + word, marked.reason);
   }
   void take(const event::StepSkipped& skipped) {

@@ -31,6 +31,7 @@ struct RunHistory {
   struct Session {
     TimeInterval time;
     event::SessionStarted started;
+    std::string actor;  ///< as in a decision: "USER@HOST", or "USER@web"
     RunPhase phase = RunPhase::running;
     int exit = -1;  ///< -1 if no end is recorded
   };
@@ -44,6 +45,7 @@ struct RunHistory {
   };
 
   std::vector<std::vector<Attempt>> attempts;  ///< by StepState::index
+  std::string starter{};                       ///< in the form of Session::actor
   std::vector<Session> sessions;
   std::vector<Decision> decisions;
   std::vector<Decision> repairs{};   ///< marks and skips that no session has followed yet

@@ -204,6 +204,9 @@ void record_start(EngineParts& parts, const OpenedRun& run, const RunOptions& op
   if (options.is_attended && (!run.resumed || journal.state().session.options.contains("web"))) {
     started.options["web"] = true;  // the web UI has started every session so far
   }
+  if (acts_for_web_user()) {
+    started.options["web_user"] = true;
+  }
   started.options.update(current_rules_options());
   if (options.purpose == Purpose::run) {
     started.options[kStartArguments] = start_arguments(parts, run, options, inputs);

@@ -5,4 +5,4 @@ set(hot_sources model/step_tree.cc pages/step_rows.cc)  # each poll of a page vi
 list(REMOVE_ITEM sources ${hot_sources})
 runbook_library(runbook_web HOT SOURCES ${hot_sources} ${web_assets_source} COLD_SOURCES ${sources}
   LINK runbook_report runbook_operator
-  PRIVATE dependency_cmark_extensions dependency_cmark)
+  PRIVATE dependency_cmark_extensions dependency_cmark dependency_utf8proc)

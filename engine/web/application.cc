@@ -24,6 +24,8 @@
 #include "engine/journal/submission.h"
 #include "engine/report/html_report.h"
 #include "engine/store/shared_store.h"
+#include "engine/view/errors/excerpt.h"
+#include "engine/web/actions/permitted_actions.h"
 #include "engine/web/model/log_window.h"
 #include "engine/web/pages/action_forms.h"
 #include "engine/web/pages/recipe_pages.h"
@@ -81,20 +83,6 @@ Response static_file(const std::string& path) {
   reject(404, "there is no such page", "check the link");
 }
 
-/// Of a line that was overwritten with carriage returns, keeps the last version.
-std::string without_overwritten_text(std::string_view text) {
-  std::string kept;
-  while (!text.empty()) {
-    const std::string part = plain_text(take_until(text, "\r"));
-    text.remove_prefix(text.empty() ? 0 : 1);
-    if (!part.empty() && part.front() != '\n') {
-      kept.erase(kept.rfind('\n') + 1);
-    }
-    kept += part;
-  }
-  return kept;
-}
-
 Response log_response(Store& store, const RunView& run, const Fields& query) {
   const auto& attempts = run.history.attempts[run.step(query.number("step")).index];
   const std::uint64_t attempt = query.number("attempt");
@@ -145,6 +133,14 @@ Html plan_html(const CommandResult& result) {
               {html_if("<b>{}</b>\n\n", take_until(summary, "\n")), terminal_html(result.output),
                result.exit == 0 ? result.errors
                                 : html(R"(<span class="problem">{}</span>)", {result.errors})});
+}
+
+/// The command's own error is written for the command line: it names an event and a command.
+void reject_stale_form(const CommandResult& result) {
+  const std::string label = fmt::format("\nerror {}:", code_text(Code::run_changed));
+  if (("\n" + result.errors).find(label) != std::string::npos) {
+    throw stale_form_error("the run");
+  }
 }
 
 std::string action_key(const User& user, const Fields& fields) {
@@ -280,6 +276,9 @@ Response Application::perform(const User& user, const Fields& form) {
     wait_for_release(runs_, form.text("run"));
   }
   const CommandResult result = execute_command(site_, user, action.first);
+  if (result.exit != 0 && form.has("run")) {
+    reject_stale_form(result);
+  }
   if (action.first.is_plan) {
     return json_response({{"html", plan_html(result).markup()}});
   }

@@ -1,7 +1,6 @@
 #include "engine/web/actions/action.h"
 
 #include <algorithm>
-#include <array>
 #include <cstddef>
 #include <string>
 #include <string_view>
@@ -10,17 +9,18 @@
 #include "engine/advice/conflict_answers.h"
 #include "engine/advice/correction_answers.h"
 #include "engine/advice/input_answers.h"
-#include "engine/base/error.h"
 #include "engine/base/secrets/secret.h"
+#include "engine/base/text/utf8.h"
 #include "engine/journal/records/session_context.h"
 #include "engine/journal/stops/open_conflicts.h"
 #include "engine/journal/submission.h"
-#include "engine/journal/undo_order.h"
-#include "engine/operator/permitted_actors.h"
 #include "engine/operator/typed_answer.h"
 #include "engine/recipe/parameter_value.h"
-#include "engine/store/shared_store.h"
+#include "engine/session/opened_run.h"
+#include "engine/session/prepared_run.h"
+#include "engine/web/actions/permitted_actions.h"
 #include "engine/web/model/recipes.h"
+#include "engine/web/model/resume_needs.h"
 
 namespace runbook::web {
 
@@ -84,6 +84,12 @@ Action read_recipe_action(const Site& site, const Fields& form) {
   return action;
 }
 
+bool cancel_needs_secrets(Store& store, const RunView& run) {
+  OpenedRun stored;
+  stored.recorded = recorded_sources(store, run.id);
+  return cancel_needs_recipe(stored, run.state);
+}
+
 class RunActionReader {
  public:
   RunActionReader(const Site& site, Store& store, const RunView& run, const User& user,
@@ -105,13 +111,7 @@ class RunActionReader {
     } else if (name == "stop") {
       add_checkbox(command(), form_, "now");
     } else if (name == "cancel") {
-      command().add_option("--reason", form_.text("reason"));
-      add_checkbox(command(), form_, "force");
-      add_checkbox(command(), form_, "host-gone");
-      if (runs_on_cluster(run_.state)) {
-        command().add_flag("--detach");
-      }
-      add_session(command(), resume_needs(site_, store_, run_));
+      read_cancel_form();
     } else {
       read_resume_form();
     }
@@ -201,7 +201,7 @@ class RunActionReader {
       command().add_argument(form_.text("as"), form_.has("as") ? "" : "...");
     }
     command().add_option("--reason", form_.has("reason") ? form_.text("reason") : "...");
-    if (!form_.has("reason")) {
+    if (trimmed(form_.text("reason")).empty()) {
       action_.problems["reason"] = "Enter a reason.";
     }
     command().add_option("--result", form_.text("result"));
@@ -257,18 +257,38 @@ class RunActionReader {
     }
   }
 
+  void require_secrets(const ResumeNeeds& needs, const char* problem) {
+    for (const MissingSecret& secret : needs.secrets) {
+      if (secret.variable.empty() && !form_.has("s." + secret.field.name)) {
+        action_.problems["s." + secret.field.name] = problem;
+      }
+    }
+  }
+
+  void read_cancel_form() {
+    command().add_option("--reason", form_.text("reason"));
+    add_checkbox(command(), form_, "force");
+    add_checkbox(command(), form_, "host-gone");
+    if (runs_on_cluster(run_.state)) {
+      command().add_flag("--detach");
+    }
+    ResumeNeeds needs = resume_needs(site_, store_, run_);
+    // A cancel executes the stored recipe, which has no secret that an edit has added.
+    std::erase_if(needs.secrets,
+                  [](const MissingSecret& secret) { return secret.fingerprint.empty(); });
+    if (!needs.secrets.empty() && !run_.driven && !form_.has("force") &&
+        cancel_needs_secrets(store_, run_)) {
+      require_secrets(needs, "The cancel needs this secret, unless you select Force.");
+    }
+    add_session(command(), needs);
+  }
+
   void read_resume_form() {
     const ResumeNeeds needs = resume_needs(site_, store_, run_);
     if (needs.sources != form_.text("sources")) {
-      throw Error(Code::run_changed,
-                  "the recipe or the checkout has changed since this form was opened",
-                  "nothing was changed; close the form and open it again");
+      throw stale_form_error("the recipe or the checkout");
     }
-    for (const MissingSecret& secret : needs.secrets) {
-      if (secret.variable.empty() && !form_.has("s." + secret.field.name)) {
-        action_.problems["s." + secret.field.name] = "The run needs this secret.";
-      }
-    }
+    require_secrets(needs, "The run needs this secret.");
     command().is_plan = command().command == "plan-resume";
     command().command = "resume";
     if (command().is_plan) {
@@ -299,61 +319,6 @@ class RunActionReader {
 };
 
 }  // namespace
-
-bool is_answer_action(const std::string& action) {
-  return action == "approve" || action == "deny" || action == "answer";
-}
-
-void require_permission(const User& user, const std::string& action) {
-  static constexpr std::array<std::string_view, 8> kOperatorActions = {
-      "run", "plan", "resume", "plan-resume", "skip", "mark", "stop", "cancel"};
-  if (user.is_unlisted) {
-    reject(403, user.name + " is neither an approver nor an operator",
-           "ask someone who is listed in runbook serve --approvers or --operators");
-  }
-  if (!user.may_answer) {
-    reject(403, "the server is read-only", "use the command line");
-  }
-  if (is_answer_action(action)) {
-    return;
-  }
-  if (std::ranges::count(kOperatorActions, action) == 0) {
-    reject(400, "there is no such action");
-  }
-  if (!user.may_operate) {
-    reject(403, user.name + " is not an operator",
-           "ask someone who is listed in runbook serve --operators");
-  }
-}
-
-std::string answer_restriction(const User& user, Store& store, const std::string& step,
-                               const Question& question) {
-  if (!user.may_answer) {
-    return user.is_unlisted ? "Only approvers and operators can answer."
-                            : "This server is read-only.";
-  }
-  Instruction answer;
-  answer.actor = user.name + "@web";
-  answer.groups = user.groups;
-  answer.is_web_user = user.is_proxied;
-  if (store.shared() != nullptr) {
-    answer.roles = store.shared()->roles();
-  }
-  try {
-    check_actor(answer, step, question.asked.by);
-    return {};
-  } catch (const Error& error) {
-    return error.message + ".";
-  }
-}
-
-bool stopped_for_answers(const RunView& run) {
-  return !run.driven && run.report.state == "waiting" && !undo_has_begun(run.state);
-}
-
-bool may_continue_after_answer(const User& user, const ResumeNeeds& needs) {
-  return needs.obstacles.empty() && (needs.is_servers_run || user.may_operate);
-}
 
 Action read_action(const Site& site, Runs& runs, const User& user, const Fields& form) {
   require_permission(user, form.text("action"));

@@ -10,6 +10,9 @@ export function saveFile(name, blob) {
   setTimeout(() => URL.revokeObjectURL(href), 60_000);
 }
 
+/** Attributes that the user or a script sets, and that the server does not know. */
+const KEPT_ATTRIBUTES = ['open', 'novalidate', 'aria-invalid', 'aria-disabled'];
+
 /** A button that now opens another form is a new button: it must not inherit the focus. */
 const identity = (node) => `${node.nodeName} ${node.id} ${node.dataset?.form}`;
 
@@ -21,7 +24,7 @@ function updateNode(node, wanted) {
   }
   if (node.hasAttribute('data-keep') && wanted.hasAttribute('data-keep')) return;
   for (const name of node.getAttributeNames()) {
-    if (name !== 'open' && !wanted.hasAttribute(name)) node.removeAttribute(name);
+    if (!KEPT_ATTRIBUTES.includes(name) && !wanted.hasAttribute(name)) node.removeAttribute(name);
   }
   for (const { name, value } of wanted.attributes) {
     if (node.getAttribute(name) !== value) node.setAttribute(name, value);

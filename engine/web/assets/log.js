@@ -27,13 +27,16 @@ class LogView {
   constructor(root) {
     root.append(document.querySelector('#console').content.cloneNode(true));
     const box = root.querySelector('.log');
-    for (const name of ['earlier', 'lines', 'partial', 'latest', 'unsearched']) this[name] = root.querySelector(`.${name}`);
+    for (const name of ['earlier', 'lines', 'partial', 'latest', 'unsearched', 'missing']) this[name] = root.querySelector(`.${name}`);
     this.box = box;
     this.path = `log${root.dataset.log}`;
     this.search = root.querySelector('[type=search]');
     this.search.oninput = () => {
+      const follows = this.isAtEnd();
       this.filter(this.lines);
-      this.inTurn(() => this.showStart());
+      if (follows) box.scrollTop = box.scrollHeight;
+      this.latest.hidden = this.isAtEnd();
+      this.inTurn(() => this.showStatus());
     };
     root.querySelector('.start').onclick = () => this.inTurn(() => this.jumpToStart());
     root.querySelector('.download').onclick = () => this.inTurn(() => this.download());
@@ -56,9 +59,12 @@ class LogView {
     return this.queue;
   }
 
+  matches(line) {
+    return line.textContent.toLowerCase().includes(this.search.value.toLowerCase());
+  }
+
   filter(node) {
-    const wanted = this.search.value.toLowerCase();
-    for (const line of node.querySelectorAll('.line')) line.classList.toggle('unmatched', !line.textContent.toLowerCase().includes(wanted));
+    for (const line of node.querySelectorAll('.line')) line.classList.toggle('unmatched', !this.matches(line));
   }
 
   async download() {
@@ -77,11 +83,12 @@ class LogView {
     return { from, count: texts.length, node };
   }
 
-  /** Line numbers are known only if the start of the log is loaded. */
-  showStart() {
+  /** Shows what is loaded and found. Line numbers are known only if the start of the log is loaded. */
+  showStatus() {
     const { from } = this.chunks[0];
     this.earlier.hidden = from === 0;
     this.unsearched.hidden = from === 0 || this.search.value === '';
+    this.missing.hidden = this.search.value === '' || this.matches(this.partial) || this.lines.querySelector('.line:not(.unmatched)') !== null;
     this.earlier.textContent = `Load earlier lines (${size(from)} more)`;
     this.lines.classList.toggle('numbered', from === 0);
   }
@@ -98,7 +105,7 @@ class LogView {
     while (part.lines !== '' && this.chunks.slice(1).reduce((sum, { count }) => sum + count, 0) > MAX_LINES) this.chunks.shift().node.remove();
     this.to = part.to;
     this.partial.textContent = part.partial || (part.to === 0 ? 'No output.' : '');
-    this.showStart();
+    this.showStatus();
     this.box.scrollTop = this.box.scrollHeight;
   }
 
@@ -113,7 +120,7 @@ class LogView {
     this.chunks.unshift(this.chunk(await get(`${this.path}&before=${this.chunks[0].from}`)));
     const below = this.box.scrollHeight - this.box.scrollTop;
     this.lines.prepend(this.chunks[0].node);
-    this.showStart();
+    this.showStatus();
     this.box.scrollTop = this.box.scrollHeight - below;
   }
 }

@@ -3,17 +3,36 @@
 #include <string>
 
 #include "engine/base/text/shown_text.h"
+#include "engine/journal/records/session_context.h"
+#include "engine/view/context_rows.h"
 
 namespace runbook::web {
 
-Json given_parameters(const Json& values, const Json& sources) {
-  Json given = Json::object();
+Json public_parameters(const RunState& state) {
+  const Json values = current_parameters(state);
+  Json shown = Json::object();
   for (const auto& [name, value] : values.items()) {
-    const std::string source = string_field(sources, name.c_str());
     const std::string stored = dump_json(value);
     const bool has_secret = stored.find(R"("$secret")") != std::string::npos ||
                             stored.find("rbsecret-") != std::string::npos;
-    if (!source.empty() && source != "default" && !source.starts_with("profile") && !has_secret) {
+    if (!has_secret && !value.is_null()) {
+      shown[name] = value;
+    }
+  }
+  return shown;
+}
+
+Json given_parameters(const RunState& state) {
+  const SessionContext::Parameters latest = recorded_context(state)
+                                                .value_or(SessionContext())
+                                                .parameters.value_or(SessionContext::Parameters());
+  const Json values = public_parameters(state);
+  Json given = Json::object();
+  for (const auto& [name, value] : values.items()) {
+    const std::string source = latest.contains(name)
+                                   ? latest.at(name).source
+                                   : string_field(state.created.sources, name.c_str());
+    if (!source.empty() && source != "default" && !source.starts_with("profile")) {
       given[name] = value;
     }
   }

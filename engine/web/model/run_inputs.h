@@ -4,12 +4,14 @@
 #include <string>
 
 #include "engine/base/json.h"
+#include "engine/journal/run_state.h"
 
 namespace runbook::web {
 
-/// Returns the parameters that came neither from a default nor from the profile, and hold no
-/// secret.
-Json given_parameters(const Json& values, const Json& sources);
+/// Returns the parameters of the latest session that hold no secret.
+Json public_parameters(const RunState& state);
+/// Returns those of them that came neither from a default nor from the profile.
+Json given_parameters(const RunState& state);
 /// Returns "region=eu  version=1.4.0", with long values shortened.
 std::string parameters_line(const Json& values);
 

@@ -40,13 +40,16 @@ RecipeOutline steps_and_loops(const RunState& state) {
 }  // namespace
 
 RunOutline run_outline(const Site& site, Store& store, const RunRow& row, const RunState& state) {
-  if (!expects_more_steps(state)) {
+  if (!expects_more_steps(state) && !state.cancel) {  // a cancel's page needs has_finally
     return {};
   }
   const RunPlace place = place_of(site.project, store, row);
   if (std::error_code unreadable; std::filesystem::exists(place.recipe, unreadable)) {
     const std::lock_guard lock(site.lua);
     return {site.outline(place)};
+  }
+  if (state.cancel) {
+    return {};
   }
   const RunFilter filter{.states = states_of({RunPhase::ok}),
                          .file_name = std::filesystem::path(state.created.recipe).filename(),

@@ -14,7 +14,7 @@
 #include "engine/advice/titled_text.h"
 #include "engine/base/error.h"
 #include "engine/base/text/shown_text.h"
-#include "engine/journal/first_event.h"
+#include "engine/journal/load.h"
 #include "engine/journal/step_titles.h"
 #include "engine/journal/waits/suspended_waits.h"
 #include "engine/session/opened_run.h"
@@ -43,6 +43,16 @@ const StepState* waiting_step(const RunState& state, bool is_answered) {
   return nullptr;
 }
 
+const StepState* step_with_open_question(const RunState& state, Timestamp now) {
+  for (const auto& [path, question] : state.questions) {
+    const StepState* step = state.find_step(path);
+    if (step != nullptr && step->state == State::waiting && question.is_open(now)) {
+      return step;
+    }
+  }
+  return nullptr;
+}
+
 std::string error_detail(const RunState& state, const Json& error) {
   const StepTitles titles(state);
   const std::string path = titles.shown(string_field(error, "path"));
@@ -60,18 +70,21 @@ std::string cancellation_detail(const RunState& state) {
   return why_not_moving(state, RunPhase::cancelled, 0, state.updated, "");
 }
 
-std::string status_detail(const LiveRun& run, const std::string& shown) {
+std::string status_detail(const LiveRun& run, const std::string& shown, const StepState* asking) {
   const RunState& state = run.state();
   if (shown == "cancelled") {
     return cancellation_detail(state);
   }
-  if (std::string repair = run.repair_status();
-      !repair.empty() && waiting_step(state, false) == nullptr) {
+  if (std::string repair = run.repair_status(); !repair.empty() && asking == nullptr) {
     return repair;
   }
   if (shown == "waiting") {
+    if (asking != nullptr) {
+      return fmt::format("{}: needs {}", shown_step(state, asking->path),
+                         asking->waiting_for.text());
+    }
     if (const StepState* step = waiting_step(state, false)) {
-      return fmt::format("{}: needs {}", shown_step(state, step->path), step->waiting_for.text());
+      return shown_step(state, step->path) + ": expired, waiting for a resume";
     }
     const StepState* step = waiting_step(state, true);
     return step == nullptr
@@ -83,6 +96,18 @@ std::string status_detail(const LiveRun& run, const std::string& shown) {
     return error_detail(state, state.error);
   }
   return state.steps.empty() ? "" : "at " + shown_step(state, state.steps.back().path);
+}
+
+RunOrigin origin_of(const RunState& state) {
+  const event::RunCreated& created = state.created;
+  RunOrigin origin{.profile = created.profile.is_string() ? value_text(created.profile) : "",
+                   .user = created.user,
+                   .parameters = parameters_line(given_parameters(state))};
+  const Json parameters = public_parameters(state);
+  for (const auto& [name, value] : parameters.items()) {
+    origin.all_parameters += fmt::format("{}={} ", name, value_text(value));
+  }
+  return origin;
 }
 
 }  // namespace
@@ -142,7 +167,9 @@ RunStatus Runs::status(const RunRow& row) {
   }
   const bool driven = phase == RunPhase::running && store().driver_of(row.id).pid != 0;
   const std::string key = fmt::format("{} {} {}", row.id, row.head, driven);
-  if (const auto found = statuses_.find(key); found != statuses_.end()) {
+  const Timestamp now = site_.clock.now();
+  if (const auto found = statuses_.find(key);
+      found != statuses_.end() && (found->second.expires == 0 || now < found->second.expires)) {
     return found->second;
   }
   if (statuses_.size() >= kCachedStatuses) {
@@ -151,9 +178,12 @@ RunStatus Runs::status(const RunRow& row) {
   try {
     const LiveRun& run = updated(row.id);
     const std::string shown = displayed_state(run.state(), run.is_driven());
+    const StepState* asking = step_with_open_question(run.state(), now);
     const std::string detail =
-        site_.redactor(row.id, run.state())->redact(status_detail(run, shown));
-    return statuses_[key] = {shown, one_line(detail, 160), is_cancelled_by_failure(run.state())};
+        site_.redactor(row.id, run.state())->redact(status_detail(run, shown, asking));
+    return statuses_[key] = {
+               shown, one_line(detail, 160), is_cancelled_by_failure(run.state()),
+               asking == nullptr ? 0 : run.state().questions.at(asking->path).asked.expires};
   } catch (const Error& error) {  // one damaged or pruned run must not hide the others
     if (error.code == Code::store_unreachable) {
       throw;
@@ -163,24 +193,28 @@ RunStatus Runs::status(const RunRow& row) {
 }
 
 RunOrigin Runs::origin(const RunRow& row) {
-  if (const auto found = origins_.find(row.id); found != origins_.end()) {
+  if (const auto found = origins_.find(row.id);
+      found != origins_.end() && found->second.head == row.head) {
     return found->second;
   }
   if (origins_.size() >= kCachedStatuses) {
     origins_.clear();
   }
-  Json created;
-  try {
-    created = read_first_event(store(), row.id);
+  RunOrigin origin;
+  try {  // a finished run must not displace the runs that are followed
+    origin = is_for_good(static_cast<RunPhase>(row.state))
+                 ? origin_of(read_run_state(store(), row.id))
+                 : origin_of(updated(row.id).state());
   } catch (const Error& error) {  // a damaged run is still listed, and its page has the error
-    if (error.code != Code::journal_corrupt) {
+    if (error.code != Code::journal_corrupt && error.code != Code::run_not_found) {
       throw;
     }
   }
-  return origins_[row.id] = {
-             string_field(created, "profile"),
-             row.started_by.empty() ? string_field(created, "user") : row.started_by,
-             parameters_line(given_parameters(created["parameters"], created["sources"]))};
+  origin.head = row.head;
+  if (!row.started_by.empty()) {
+    origin.user = row.started_by;
+  }
+  return origins_[row.id] = origin;
 }
 
 }  // namespace runbook::web

@@ -18,11 +18,15 @@ struct RunStatus {
   std::string state;   ///< a phase, or "submitted"
   std::string detail;  ///< where and why it has stopped; may be empty
   bool is_cancelled_by_failure = false;
+  Timestamp expires = 0;  ///< when the question in `detail` does; 0: never
 };
 
-/// How a run was started.
+/// Who started a run, and with which inputs it last executed.
 struct RunOrigin {
-  std::string profile, user, parameters;
+  Sequence head = 0;  ///< of the run when this was read
+  std::string profile{}, user{};
+  std::string parameters{};      ///< the given ones, shortened
+  std::string all_parameters{};  ///< for searches
 };
 
 class Runs {

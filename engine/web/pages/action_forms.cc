@@ -8,12 +8,14 @@
 #include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/rewind.h"
 #include "engine/journal/stops/failed_command.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/waits/open_requests.h"
 #include "engine/journal/waits/suspended_waits.h"
+#include "engine/operator/settled_call.h"
 #include "engine/operator/typed_answer.h"
-#include "engine/web/actions/action.h"
+#include "engine/web/actions/permitted_actions.h"
 #include "engine/web/pages/conflict_forms.h"
 #include "engine/web/pages/form_fields.h"
 #include "engine/web/pages/gate_history.h"
@@ -37,54 +39,78 @@ DialogParts answer_dialog(const RunView& run, const StepState& step, const std::
     throw Error(Code::run_changed, run.title(step.path) + " is no longer waiting for an answer",
                 run.text.line(approval_text(run.state, step)));
   }
-  std::string verb = action == "deny" ? "Deny" : "Approve";
   Html body = html(
       R"(<dl class="summary"><div><dt>Recipe</dt><dd>{}</dd></div><div><dt>Started by</dt><dd>{}</dd></div>{}</dl>)",
       {run.state.created.recipe, run.state.created.user, run_scope(run)});
   body += question_review(run, step, *question);
   if (action == "answer") {
-    verb = "Answer";
     for (const Parameter& field : question_fields(*question)) {
       body += parameter_field("p.", field);
     }
   } else if (action == "deny") {
-    body += html("<p>A denial makes the step fail.</p>");
+    body += html("<p>This makes the step fail.</p>");
   }
   body += text_field("reason", "Comment");
   const std::string title = run.title(step.path);
   const std::string subject =
       title.starts_with("approve ") ? title.substr(title.find(' ') + 1) : title;
-  return {verb + " " + subject, body,
-          submit_button(action, verb, action == "deny" ? "danger" : "primary")};
+  const std::string verb = answer_label(step, action);
+  return {
+      step.kind == Kind::manual && action != "answer" ? verb + ": " + title : verb + " " + subject,
+      body, submit_button(action, verb, action == "deny" ? "danger" : "primary")};
+}
+
+Html mark_choice(const char* value, const char* label, const char* meaning) {
+  return html(
+      R"(<label class="choice"><input type="radio" name="as" value="{}" required><span><b>{}</b> {}</span></label>)",
+      {value, label, meaning});
+}
+
+/// Offers the verdicts that `runbook mark` accepts for the step.
+Html mark_fields(const RunView& run, const StepState& step) {
+  Html fields;
+  Html choices;
+  const bool is_decided = has_operator_decision(step);
+  if (is_decided) {
+    fields += html("<p>The step is {}. Your choice replaces that.</p>", {decision_text(step)});
+  }
+  if (const CallState* call = call_meant(run.state, step, true)) {
+    if (call->said_done.has_value() && call->end != CallState::End::open) {
+      fields += html("<p>This call counts as {}:</p><pre>{}</pre>",
+                     {call->said_done.value_or(false) ? "done" : "not done",
+                      run.text.line(open_call_text(*call, run.titles), 1000)});
+    }
+    if (!has_unfinished_call(step)) {
+      choices += mark_choice("call-done", "The call took effect.",
+                             "The step continues after the call, which returns the result below.");
+    }
+  }
+  if (call_meant(run.state, step, false) != nullptr) {
+    choices += mark_choice("not-done", "The call did not finish.",
+                           "It runs again from its start. Any partial changes remain.");
+  } else if (is_decided) {
+    choices +=
+        mark_choice("not-done", "The step is not done.",
+                    "It runs again, but does not repeat its completed non-idempotent calls.");
+  }
+  choices += mark_choice("done", "The whole step is done.", "The rest of it will not run.");
+  if (step.state != State::ok) {
+    choices += mark_choice("failed", "The step has failed.",
+                           "It will not run again, and raises an error.");
+  }
+  return html("{}<fieldset><legend>What happened?</legend>{}</fieldset>", {fields, choices});
 }
 
 DialogParts repair_dialog(const RunView& run, const StepState& step, const std::string& action) {
-  const auto choice = [](const char* value, const char* label, const char* meaning) {
-    return html(
-        R"(<label class="choice"><input type="radio" name="as" value="{}" required><span><b>{}</b> {}</span></label>)",
-        {value, label, meaning});
-  };
   Html body = open_calls_html(run, step);
-  if (action == "skip") {
-    body += html("<p>The step will not run again, and a resume continues after it.</p>");
-  } else {
-    Html choices;
-    if (!body.empty()) {
-      if (!has_unfinished_call(step)) {
-        choices +=
-            choice("call-done", "The call took effect.", "The step continues after the call.");
-      }
-      choices += choice("not-done", "The call did not finish.",
-                        "It runs again from its start. Any partial changes remain.");
-    }
-    choices += choice("done", "The whole step is done.", "The rest of it will not run.");
-    choices +=
-        choice("failed", "The step has failed.", "It will not run again, and raises an error.");
-    body += html("<fieldset><legend>What happened?</legend>{}</fieldset>", {choices});
-  }
+  body += action == "skip"
+              ? html("<p>The step will not run again, and a resume continues after it.</p>")
+              : mark_fields(run, step);
   body += open_requests_html(run);
   body += text_field("reason", "Reason", "Recorded in the journal with your name.", true);
-  body += text_field("result", "Result", "Optional: the JSON value that the recipe receives.");
+  body += text_field(
+      "result", "Result",
+      R"(Needed if the recipe reads the result: a JSON value, such as {"text": "1.4.0"}.)");
   const std::string verb = action == "skip" ? "Skip" : "Mark";
   return {verb + " " + run.title(step.path), body, submit_button(action, verb, "primary")};
 }
@@ -125,8 +151,9 @@ DialogParts stop_dialog(const RunView& run) {
 
 DialogParts cancel_dialog(const Site& site, Store& store, const RunView& run) {
   Html body = html(
-      "<p>This ends the run <b>permanently</b>. Its finally steps run, and finished steps are not "
-      "undone.</p>{}{}",
+      "<p>This ends the run <b>permanently</b>, and does not undo its finished steps.</p>"
+      "<p>Only the finally handlers that the run has reached will run. One that the recipe "
+      "declares after the step where the run stops will not.</p>{}{}",
       {open_requests_html(run), text_field("reason", "Reason")});
   if (!run.driven) {
     body += session_fields(site, run, resume_needs(site, store, run));
@@ -178,10 +205,24 @@ Html action_button(const RunView& run, const StepState* step, const char* action
                label});
 }
 
+const char* answer_label(const StepState& step, const std::string& action) {
+  if (action == "answer") {
+    return "Answer";
+  }
+  if (step.kind == Kind::manual) {
+    return action == "deny" ? "It cannot be done" : "It is done";
+  }
+  return action == "deny" ? "Deny" : "Approve";
+}
+
 Html repair_buttons(const RunView& run, const User& user, const StepState& step) {
   const bool is_acting = run.driven && step.state == State::running && !only_waits(step.kind);
-  if (!user.may_operate || run.state.finished || has_result(step.state) || is_acting) {
+  if (!user.may_operate || run.state.finished || is_acting) {
     return {};
+  }
+  if (has_result(step.state)) {
+    return has_operator_decision(step) && !run.driven ? action_button(run, &step, "mark", "Mark")
+                                                      : Html();
   }
   return html("{}{}", {action_button(run, &step, "mark", "Mark",
                                      step.state == State::unknown ? "primary" : ""),

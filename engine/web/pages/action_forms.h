@@ -2,6 +2,9 @@
 // The dialogs that confirm an action on a run. A dialog is not live: it shows the run as of the
 // event that it submits as `head`.
 
+#include <cstddef>
+#include <string>
+
 #include "engine/web/http/access.h"
 #include "engine/web/model/live_run.h"
 #include "engine/web/pages/html.h"
@@ -18,6 +21,8 @@ Html action_form(const Site& site, Store& store, const RunView& run, const User&
 /// Returns a button that opens such a dialog. `step` may be null.
 Html action_button(const RunView& run, const StepState* step, const char* action, const char* label,
                    const char* style = "");
+/// Returns the label of the button for approve, deny or answer.
+const char* answer_label(const StepState& step, const std::string& action);
 /// Returns Skip and Mark, if they apply.
 Html repair_buttons(const RunView& run, const User& user, const StepState& step);
 /// Returns the text and the values of a question, without truncation.

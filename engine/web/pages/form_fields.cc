@@ -19,9 +19,9 @@ namespace {
 
 Html labelled(const std::string& name, const Html& label, const Html& control, const Html& help) {
   return html(
-      R"(<div class="field"><label for="field-{}">{}</label>{})"
-      R"(<div id="help-{}"><div class="problem"></div><div class="muted">{}</div></div></div>)",
-      {name, label, control, name, help});
+      R"(<div class="field" id="row-{}"><label for="field-{}">{}</label>{})"
+      R"(<div id="help-{}"><div class="problem" data-keep></div><div class="muted">{}</div></div></div>)",
+      {name, name, label, control, name, help});
 }
 
 Html control_attributes(const std::string& name, bool is_required) {

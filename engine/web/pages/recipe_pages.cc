@@ -12,7 +12,6 @@
 #include "engine/recipe/parameter_value.h"
 #include "engine/report/report.h"
 #include "engine/session/run_search.h"
-#include "engine/view/context_rows.h"
 #include "engine/web/model/recipes.h"
 #include "engine/web/model/run_inputs.h"
 #include "engine/web/pages/form_fields.h"
@@ -111,7 +110,7 @@ Html start_form(const Site& site, const User& user, const ListedRecipe& recipe,
   Html buttons = submit_button("plan", "Plan");
   buttons += submit_button("run", "Run", "primary");
   return html(
-      R"(<form data-action="run">{}<details{}><summary>More options</summary>{}{}</details>)"
+      R"(<form id="start" data-action="run">{}<details id="more-options"{}><summary>More options</summary>{}{}</details>)"
       R"(<p class="muted">On this server, recipes run as <b>{}</b>.</p>{}</form>)",
       {fields, copied.limit.empty() ? "" : " open",
        text_field("limit", "Limit", "Run only the matching items of loops, such as web*,!web3",
@@ -165,8 +164,7 @@ Page recipe_form_page(const Site& site, Runs& runs, const User& user, const Fiel
   runs.locked([&] {
     if (query.has("from")) {
       const RunState& earlier = runs.recent(query.text("from")).state();
-      copied = {given_parameters(current_parameters(earlier), earlier.created.sources),
-                recorded_limit(earlier)};
+      copied = {given_parameters(earlier), recorded_limit(earlier)};
     }
     recent = recent_runs(site, runs, recipe.file);
     if (const auto row = RecipeRuns(site.project, runs.store(), recipe.file)

@@ -69,8 +69,10 @@ Html unfinished_row(const RunView& run, const StepState& step, const std::set<st
     return preview_row("waiting", "check", path, "Checks its condition again.");
   }
   if (const auto open = run.state.open_calls_of(step.path); !open.empty()) {
-    return preview_row("unknown", "check", path,
-                       "First checks whether " + open.front()->primitive + " took effect.");
+    return preview_row("unknown", "unknown", path,
+                       open.front()->primitive +
+                           " may or may not have taken effect. Unless a probe or an option of the "
+                           "step settles that, the resume stops here, and you must mark the step.");
   }
   if (std::ranges::count(unanswered_conflicts(run.state), step.path, &OpenConflict::step) > 0) {
     return preview_row("unknown", "decide", path, "Continues with your answer, or asks again.");

@@ -11,7 +11,6 @@
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/loops/loop_records.h"
 #include "engine/journal/records/kinds.h"
-#include "engine/view/context_rows.h"
 #include "engine/web/model/run_inputs.h"
 
 namespace runbook::web {
@@ -55,8 +54,7 @@ Html run_scope(const RunView& run) {
   const event::RunCreated& created = run.state.created;
   Html entries =
       scope_entry(run, "Profile", created.profile.is_string() ? value_text(created.profile) : "");
-  const Json given = given_parameters(current_parameters(run.state), created.sources);
-  entries += scope_entry(run, "Given parameters", parameters_line(given));
+  entries += scope_entry(run, "Given parameters", parameters_line(given_parameters(run.state)));
   entries += scope_entry(run, "Limit", recorded_limit(run.state));
   entries += html_if("<div><dt>CI</dt><dd>{}</dd></div>", ci_job_link(run));
   Html targets;

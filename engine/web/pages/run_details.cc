@@ -7,19 +7,20 @@
 #include <string>
 #include <string_view>
 
+#include "engine/advice/earlier_work.h"
 #include "engine/journal/open_call.h"
-#include "engine/journal/undo_order.h"
 #include "engine/journal/waits/self_approval.h"
 #include "engine/journal/waits/suspended_waits.h"
 #include "engine/report/html_report.h"
 #include "engine/report/html_text.h"
 #include "engine/view/wording.h"
-#include "engine/web/actions/action.h"
+#include "engine/web/actions/permitted_actions.h"
 #include "engine/web/model/resume_needs.h"
 #include "engine/web/pages/action_forms.h"
 #include "engine/web/pages/conflict_forms.h"
 #include "engine/web/pages/rich_text.h"
 #include "engine/web/pages/run_context.h"
+#include "engine/web/pages/run_records.h"
 #include "engine/web/pages/session_forms.h"
 #include "engine/web/pages/step_panel.h"
 #include "engine/web/pages/step_rows.h"
@@ -30,15 +31,10 @@ namespace {
 
 constexpr int kErrorLogLines = 4;
 constexpr std::size_t kExpandedErrors = 3;
-constexpr std::size_t kShownAttachments = 1000;
 
 Html alert_box(const std::string& state, const Html& title, const Html& body) {
   return html(R"(<section class="alert {}"><h2>{}<span>{}</span></h2>{}</section>)",
               {state, state_icon(state), title, body});
-}
-
-bool can_be_resumed(const RunView& run) {
-  return !run.driven && !is_being_undone(run.state) && run.facts.lost_events.empty();
 }
 
 Html run_buttons(const RunView& run, const User& user) {
@@ -74,10 +70,10 @@ Html run_header(const RunView& run, const User& user, const std::string& state) 
   return html(
       R"(<div class="title"><h1>{}<span>{} <span class="id">{}</span></span></h1><div class="buttons">{}</div></div>)"
       R"(<dl class="box summary"><div><dt>Status</dt><dd class="status {}">{}</dd></div>{}<div><dt>Steps started</dt><dd>{}</dd></div>)"
-      R"(<div><dt>Started by {}@{}</dt><dd>{}</dd></div><div><dt>Recipe</dt><dd><a href="{}">{}</a></dd></div></dl>)",
+      R"(<div><dt>Started by {}</dt><dd>{}</dd></div><div><dt>Recipe</dt><dd><a href="{}">{}</a></dd></div></dl>)",
       {state_icon(state), run.report.name, run.id, run_buttons(run, user), state,
        state == "waiting" ? "Waiting" : run.report.headline, run_scope(run), run.report.counts,
-       created.user, created.host, zoned_time(run.state.created_time),
+       run.history.starter, zoned_time(run.state.created_time),
        page_link({}, {{"recipe", created.recipe}}), created.recipe});
 }
 
@@ -95,8 +91,9 @@ Html decision_buttons(const RunView& run, const User& user, const StepState& ste
                                                      : Html();
     }
   }
-  const bool needs_decision =
-      step.state == State::unknown || step.path == unconfirmed_step(run.state);
+  const bool needs_decision = step.state == State::unknown ||
+                              step.path == unconfirmed_step(run.state) ||
+                              has_operator_decision(step);
   return needs_decision ? repair_buttons(run, user, step) : Html();
 }
 
@@ -145,16 +142,16 @@ Html question_alert(Store& store, const RunView& run, const User& user, const St
                     const Question& question) {
   Html controls =
       html_if(R"(<p class="notice">{}</p>)", answer_restriction(user, store, step.path, question));
+  const Html deny = action_button(run, &step, "deny", answer_label(step, "deny"), "danger");
   if (controls.empty() && is_self_approval(run.state, question.asked, user.name + "@web")) {
     controls = html(
         R"(<p class="notice">You started this run, so another user must answer.</p><div class="buttons">{}</div>)",
-        {action_button(run, &step, "deny", "Deny", "danger")});
+        {deny});
   } else if (controls.empty()) {
-    const bool has_fields = !question.asked.fields.is_null();
-    controls = html(R"(<div class="buttons">{}{}</div>)",
-                    {action_button(run, &step, has_fields ? "answer" : "approve",
-                                   has_fields ? "Answer" : "Approve", "primary"),
-                     action_button(run, &step, "deny", "Deny", "danger")});
+    const char* action = question.asked.fields.is_null() ? "approve" : "answer";
+    controls =
+        html(R"(<div class="buttons">{}{}</div>)",
+             {action_button(run, &step, action, answer_label(step, action), "primary"), deny});
   }
   const Html title =
       html(R"({} <span class="muted">needs {}{}</span>)",
@@ -181,7 +178,7 @@ Html question_alerts(const Site& site, Store& store, const RunView& run, const U
       alerts += alert_box("waiting", run.title(path) + ": expired",
                           html("<p>Resume the run to ask the question again.</p>"));
     } else if (!run.driven && run.report.state != "submitted") {
-      reasons = reasons.empty() ? why_not_resumed(site, store, run, refusal) : reasons;
+      reasons = reasons.empty() ? why_not_resumed(site, store, run, user, refusal) : reasons;
       alerts += alert_box(
           "waiting",
           html("{}: {}, waiting for a resume", {run.title(path), question.answer->verdict}),
@@ -232,6 +229,34 @@ Html repair_alerts(const RunView& run, const std::string& refusal) {
   return alerts;
 }
 
+/// Offers to add the result that a mark has left out, if that may be why the run has failed.
+Html missing_result_alerts(const RunView& run, const User& user) {
+  if (run.report.state != "failed" || !run.state.error.is_object() ||
+      !run.history.repairs.empty()) {
+    return {};
+  }
+  Html alerts;
+  for (const Suggestion& mark : marks_with_result(run.state, run.id)) {
+    alerts += alert_box(
+        "waiting", run.title(mark.step) + ": marked without a result",
+        html(R"(<p>That may have caused the error. To add the result, mark it again.</p>{})",
+             {html_if(R"(<div class="buttons">{}</div>)",
+                      repair_buttons(run, user, *run.state.find_step(mark.step)))}));
+  }
+  return alerts;
+}
+
+Html unreached_finally_notice(const RunView& run) {
+  const bool is_unreached =
+      run.report.state == "cancelled" && run.outline.recipe.has_finally &&
+      !run.state.session.options.contains("force") &&
+      std::ranges::count(run.state.steps, Kind::finally, &StepState::kind) == 0;
+  return is_unreached
+             ? html(
+                   R"(<p class="notice">No finally handler ran, because the run had not reached one.</p>)")
+             : Html();
+}
+
 /// An open question has the same in its own box.
 Html progress_box(const RunView& run) {
   if (run.state.finished || run.open_questions() > 0) {
@@ -240,18 +265,6 @@ Html progress_box(const RunView& run) {
   const Html loops =
       run.state.steps.empty() ? Html() : enclosing_loops(run, run.state.steps.back().path);
   return html_if(R"(<div class="box content">{}</div>)", html("{}{}", {loops, steps_to_come(run)}));
-}
-
-Html outputs_box(const RunView& run) {
-  Html rows;
-  for (const auto& [name, value] : run.report.outputs) {
-    const bool is_url = (value.starts_with("https://") || value.starts_with("http://")) &&
-                        value.find_first_of(" \n") == std::string::npos;
-    rows += html("<dt>{}</dt><dd>{}</dd>",
-                 {name, is_url ? html(R"(<a href="{}" rel="noreferrer">{}</a>)", {value, value})
-                               : Html(value)});
-  }
-  return box("Outputs", html_if("<dl>{}</dl>", rows));
 }
 
 Html next_steps_html(const RunView& run) {
@@ -272,16 +285,18 @@ Html attention(const Site& site, Store& store, const RunView& run, const User& u
     return step != nullptr && run.open_question(*step) != nullptr;
   });
   alerts += error_alerts(run, user);
+  alerts += missing_result_alerts(run, user);
   alerts += wait_alerts(run, user);
   alerts += repair_alerts(run, refusal);
   Html notices;
   const bool is_explained =
       run.report.state == "waiting" && !alerts.empty() && run.facts.lost_events.empty();
   if (!run.driven && !is_explained) {
-    notices = html_if(R"(<p class="notice sentence">{}</p>)", run.report.cause);
+    notices = html_if(R"(<p class="notice"><b>Reason:</b> {}</p>)", run.report.cause);
   }
-  if (run.driven && run.state.cancel) {
-    notices = html(R"(<p class="notice">{} is cancelling the run.</p>)", {run.state.cancel->actor});
+  if (run.state.cancel && !run.state.finished) {
+    notices += html(R"(<p class="notice">{} is cancelling the run.{}</p>)",
+                    {run.state.cancel->actor, run.driven ? "" : " A resume finishes the cancel."});
   }
   for (const SilentHost& host : run.facts.silent_hosts) {
     notices += html(
@@ -291,6 +306,7 @@ Html attention(const Site& site, Store& store, const RunView& run, const User& u
   if (alerts.empty() && notices.empty() && !run.driven && !run.state.finished) {
     notices = html(R"(<p class="notice">The run is ready to be resumed.</p>)");
   }
+  notices += unreached_finally_notice(run);
   notices += alerts;
   notices += open_requests_html(run);
   notices += progress_box(run);
@@ -301,42 +317,6 @@ Html attention(const Site& site, Store& store, const RunView& run, const User& u
     notices += outputs_box(run);
   }
   return html(R"(<div class="attention" id="attention">{}</div>)", {notices});
-}
-
-Html attachments_html(const RunView& run) {
-  const auto& all = run.state.attachments;
-  Html items;
-  for (std::size_t at = all.size() - std::min(all.size(), kShownAttachments); at < all.size();
-       ++at) {
-    items += html(
-        R"(<li><button type="button" class="link" data-download="?run={}&amp;index={}">{}</button> {} <span class="muted">{}</span></li>)",
-        {run.id, at, run.text.line(all[at].name), run.text.line(all[at].caption),
-         report_count(all[at].size, "byte")});
-  }
-  return html_if("<ul>{}</ul>", items);
-}
-
-Html record_boxes(const RunView& run) {
-  const ReportModel& report = run.report;
-  const auto fields = [](const ReportFields& rows) { return Html::trusted(html_fields(rows)); };
-  Html sessions;
-  for (const ReportSession& session : report.sessions) {
-    sessions +=
-        html(R"(<li>{} <b>{}</b> {}<div class="muted">{}</div></li>)",
-             {state_icon(session.state), session.name, session.duration, session.description});
-  }
-  Html boxes = run.state.finished ? Html() : outputs_box(run);
-  boxes += box("Attachments", attachments_html(run));
-  boxes += box("Decisions", Html::trusted(html_decisions(report)));
-  boxes += box("Notes", Html::trusted(html_paragraphs(report.notes)));
-  boxes += box("Parameters", fields(report.parameters));
-  boxes += box("Context", fields(report.context));
-  boxes += box("Targets", fields(report.targets));
-  boxes += box("Services", fields(report.services));
-  boxes += box("Sessions", html_if("<ul>{}</ul>", sessions));
-  boxes += box("Details", fields(report.facts));
-  boxes += box("Omitted", Html::trusted(html_paragraphs(report.omissions)));
-  return html(R"(<div class="records" id="records">{}</div>)", {boxes});
 }
 
 }  // namespace

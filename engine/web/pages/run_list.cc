@@ -17,6 +17,7 @@
 #include "engine/session/opened_run.h"
 #include "engine/session/run_search.h"
 #include "engine/store/run_cursor.h"
+#include "engine/web/model/search_text.h"
 
 namespace runbook::web {
 
@@ -70,10 +71,13 @@ Html run_row(const RunRow& row, const RunStatus& status, const RunOrigin& origin
 }
 
 bool has_all_words(const RunRow& row, const RunOrigin& origin, const std::string& search) {
+  if (search.empty()) {
+    return true;
+  }
   const std::string text =
-      lower_case(fmt::format("{} {} {} {} {} {} {}", row.id, row.name, row.recipe, row.once_for,
-                             origin.profile, origin.user, origin.parameters));
-  std::istringstream words(lower_case(search));
+      search_text(fmt::format("{} {} {} {} {} {} {}", row.id, row.name, row.recipe, row.once_for,
+                              origin.profile, origin.user, origin.all_parameters));
+  std::istringstream words(search_text(search));
   for (std::string word; words >> word;) {
     if (text.find(word) == std::string::npos) {
       return false;

@@ -7,11 +7,12 @@
 #include "engine/base/error.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/locations/left_files.h"
+#include "engine/journal/locations/working_directories.h"
 #include "engine/journal/records/session_context.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/undo_order.h"
 #include "engine/session/answer_obstacles.h"
-#include "engine/web/actions/action.h"
+#include "engine/web/actions/permitted_actions.h"
 #include "engine/web/pages/form_fields.h"
 #include "engine/web/pages/run_context.h"
 
@@ -35,7 +36,7 @@ Html session_place(const Site& site, const RunState& state) {
 Html clause_notices(const RunView& run, const std::vector<std::string>& clauses) {
   Html notices;
   for (const std::string& clause : clauses) {
-    notices += html(R"(<p class="notice sentence">{}.</p>)", {run.text.line(clause)});
+    notices += html(R"(<p class="notice"><b>Note:</b> {}.</p>)", {run.text.line(clause)});
   }
   return notices;
 }
@@ -64,7 +65,7 @@ Html recorded_options_html(const RunView& run) {
   return html_if("<code>{}</code>", run.text.line(words));
 }
 
-Html resume_request_html(const Site& site, const RunView& run) {
+Html resume_request_html(const Site& site, const RunView& run, const User& user) {
   if (!run.facts.lost_events.empty()) {
     const CommandLine accept{"store accept-restore", run.id};
     return html(
@@ -72,8 +73,14 @@ Html resume_request_html(const Site& site, const RunView& run) {
         "effect, skip those, and then run this in the server's checkout:</p>{}",
         {command_line(site.state_option.line(accept))});
   }
+  std::string request = resume_request(run.state);
+  if (user.may_operate && can_be_resumed(run)) {
+    request = "The run last executed in " + directory_text(run.state, run.state.last) +
+              ". Use Resume to continue it from this server, or use its original files and "
+              "environment to run:";
+  }
   return html("<p>{}</p>{}{}",
-              {run.text.line(resume_request(run.state)),
+              {run.text.line(request),
                command_line(site.state_option.render(continuation(run.state, run.id))),
                html_if("<p>Job to re-run: {}</p>", ci_job_link(run))});
 }
@@ -164,7 +171,7 @@ Html continuation_fields(const Site& site, Store& store, const RunView& run, con
   if (!may_continue_after_answer(user, needs) || !stopped_for_answers(run)) {
     return html(
         "{}<p>Your answer will be recorded, but no step runs until the run is resumed.</p>{}",
-        {fields, resume_request_html(site, run)});
+        {fields, resume_request_html(site, run, user)});
   }
   fields +=
       checkbox_field("continue", html("Then continue the run {}", {place}), needs.is_servers_run);
@@ -192,7 +199,7 @@ Html repair_continuation_fields(const Site& site, Store& store, const RunView& r
   return fields;
 }
 
-Html why_not_resumed(const Site& site, Store& store, const RunView& run,
+Html why_not_resumed(const Site& site, Store& store, const RunView& run, const User& user,
                      const std::string& refusal) {
   const ResumeNeeds needs = resume_needs(site, store, run);
   Html reasons = clause_notices(run, needs.obstacles);
@@ -202,7 +209,7 @@ Html why_not_resumed(const Site& site, Store& store, const RunView& run,
   for (const MissingSecret& secret : needs.secrets) {
     reasons += html("<p>The server does not have the secret <b>{}</b>.</p>", {secret.field.name});
   }
-  reasons += resume_request_html(site, run);
+  reasons += resume_request_html(site, run, user);
   return reasons;
 }
 

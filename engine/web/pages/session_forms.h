@@ -17,7 +17,7 @@ Html resume_choices(const RunView& run, const ResumeNeeds& needs);
 Html continuation_fields(const Site& site, Store& store, const RunView& run, const User& user,
                          const StepState& step);
 /// Explains why an answered run still waits. `refusal` is the error of its resume, if any.
-Html why_not_resumed(const Site& site, Store& store, const RunView& run,
+Html why_not_resumed(const Site& site, Store& store, const RunView& run, const User& user,
                      const std::string& refusal);
 
 /// Returns "Then resume the run" for a mark or skip of the step, or why that is not offered.

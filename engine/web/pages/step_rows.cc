@@ -12,6 +12,7 @@
 
 #include "engine/base/path.h"
 #include "engine/report/html_steps.h"
+#include "engine/web/model/search_text.h"
 
 namespace runbook::web {
 
@@ -22,6 +23,13 @@ constexpr std::size_t kFirstSteps = 100;  ///< at the top level
 constexpr std::size_t kFirstChildren = 20;
 constexpr std::size_t kMoreChildren = 200;
 constexpr std::size_t kMaxRows = 2000;
+
+/// The key of an item matches as it is shown (a%2Fx.txt), and as the recipe has it (a/x.txt).
+bool path_matches(std::string_view path, const std::string& filter) {
+  const std::string as_one_key = fmt::format("{}", fmt::join(path_segments(path), escape_key("/")));
+  return search_text(std::string(path)).find(filter) != std::string::npos ||
+         search_text(as_one_key).find(search_text(escape_key(filter))) != std::string::npos;
+}
 
 class StepRows {
  public:
@@ -65,14 +73,13 @@ class StepRows {
   }
 
   Html matches() {
-    const std::string filter = lower_case(query_.text("filter"));
+    const std::string filter = search_text(query_.text("filter"));
     Html rows;
     std::size_t count = 0;
     for (const StepNode& node : run_.tree) {
       const std::string title = run_.titles.shown(node.path);
-      const bool is_match = node.state == filter ||
-                            lower_case(title).find(filter) != std::string::npos ||
-                            lower_case(std::string(node.path)).find(filter) != std::string::npos;
+      const bool is_match = node.state == filter || path_matches(title, filter) ||
+                            (title != node.path && path_matches(node.path, filter));
       if (node.step != nullptr && is_match && ++count <= kMoreChildren) {
         rows += html("<li>{}</li>", {step_link(node, title)});
       }

@@ -36,7 +36,7 @@ test('status, notifications, the summary, an approval and the web UI name the jo
   assert.ok((await repo.exits(0, 'show', run)).includes(JOB_TEXT));
   assert.ok((await repo.exits(0, 'approve', run, 'go')).includes(`Or re-run ${JOB_TEXT}`));
   const { html } = await (await serve(repo)).get('page', { run });
-  assert.match(html, new RegExp(`Re-run that job[^]*Job to re-run: <a href="${JOB_URL}"`));
+  assert.match(html, new RegExp(`Use Resume[^]*Job to re-run: <a href="${JOB_URL}"`));
 
   const rerun = await repo.checkout({ ...GITHUB_JOB, GITHUB_TRIGGERING_ACTOR: 'dependabot[bot]', GITHUB_STEP_SUMMARY: repo.outside.path('again') });
   assert.doesNotMatch(await rerun.exits(0, 'run', 'r.lua', '--profile', 'n', '--once-for', '77123'), /warning/);

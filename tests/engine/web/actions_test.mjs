@@ -47,7 +47,7 @@ test('of concurrent resumes one acts, and stale repairs do nothing', async (t) =
   assert.deepEqual(outcomes.map((outcome) => outcome.status).sort(), [200, 409, 409, 409]);
   await waitUntil(async () => (await status(project)).state === 'failed');
   for (const { fields } of [resume, ...others, { fields: { ...others[2].fields, force: 'on' } }]) {
-    assert.match((await server.submit({ ...fields, reason: 'x', as: 'done' })).error, /RB3802/);
+    assert.match((await server.submit({ ...fields, reason: 'x', as: 'done' })).error, /^error RB3802: the run has changed since this form was opened\nhint: .*open it again$/);
   }
   const current = await server.form(run, 'resume');
   project.write('job.lua', `${project.read('job.lua')} -- edited`);
@@ -142,7 +142,7 @@ test('a killed run is interrupted, then unknown, and continues after a mark', as
   await killSession(project);
   await server.shows(run, /Interrupted after/);
   assert.match((await server.get('page', { state: 'failed' })).html, /badge interrupted/);
-  assert.match((await server.form(run, 'resume')).html, />check<.*>pay</);
+  assert.match((await server.form(run, 'resume')).html, />unknown<.*>pay<.*the resume stops here, and you must mark the step/);
   await server.act(run, 'resume');
   await server.shows(run, /unknown outcome/);
   await server.act(run, 'mark', 1, { as: 'call-done', reason: 'seen in the ledger' });

@@ -5,11 +5,12 @@ import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Project } from '../../support/project.mjs';
 import { TerminalRun } from '../../support/terminal_run.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { exits, MARKUP, untidyRun } from '../cli/report_runs.mjs';
 import { corrected } from '../files/inputs/checkout.mjs';
 import { assertAccessible, launchChromium } from '../report/chromium.mjs';
 import { releaseProject } from './release.mjs';
-import { killSession, serve, servedJob, startJob, status } from './server.mjs';
+import { killSession, serve, servedJob, startJob, status, writeJob } from './server.mjs';
 
 const browser = await launchChromium();
 after(() => browser.close());
@@ -266,4 +267,48 @@ test('the answers to a correction and the button fit in 900 pixels, and a select
   await press(page, 'Resume');
   await see(page, 'Succeeded in');
   assert.deepEqual([project.read('live'), project.read('work')], ['new', '\n'.repeat(4)]);
+});
+
+test("a recipe's form keeps its values and marks when the unfinished run ends", async (t) => {
+  const { server, run } = await servedJob(t, 10, "recipe { params = { count = param.integer { default = 1 } } } gate 'go'");
+  const page = await open(t, server, '?recipe=job.lua');
+  await see(page, 'is unfinished');
+  await page.getByLabel('count').fill('many');
+  await page.getByText('More options', { exact: true }).click();
+  await page.getByLabel('Limit').fill('web1');
+  await press(page, 'Run');
+  const problem = await page.locator('.field:has([aria-invalid=true]) .problem').textContent();
+  await server.act(run, 'cancel');
+  await page.evaluate(() => document.dispatchEvent(new Event('visibilitychange')));
+  await page.getByText('is unfinished').waitFor({ state: 'detached' });
+  assert.deepEqual([await page.getByLabel('count').inputValue(), await page.getByLabel('Limit').inputValue()], ['many', 'web1']);
+  assert.deepEqual(await page.locator('.field:has([aria-invalid=true]) .problem').allTextContents(), [problem]);
+});
+
+test('a live log follows again after a search, which says if nothing matches and is usable on a phone', async (t) => {
+  const project = new Project(t);
+  writeJob(project, "step('a', function() sh 'seq 300; until [ -e more ]; do sleep .05; done; echo later' end) gate 'go'");
+  const server = await serve(project);
+  project.defer(() => project.write('more', ''));
+  const { run } = await server.submit({ action: 'run', recipe: 'job.lua' });
+  const page = await open(t, server, `?run=${run}&step=1`, { viewport: { width: 390, height: 844 } });
+  await see(page, /^300$/, '.log');
+  const search = page.getByLabel('Search the loaded lines');
+  assert.ok((await search.boundingBox()).width > 250);
+  await search.fill('absent');
+  await see(page, 'No line matches');
+  await search.fill('');
+  await page.getByText('No line matches').waitFor({ state: 'hidden' });
+  project.write('more', '');
+  await see(page, 'later', '.log');
+  await waitUntil(() => page.locator('.log').evaluate((box) => box.scrollHeight - box.scrollTop - box.clientHeight < 2));
+});
+
+test('a notice does not capitalize the name that it starts with', async (t) => {
+  const { project, server, run } = await servedJob(t, 10, "gate 'go'");
+  project.write('job.lua', `${project.read('job.lua')} -- edited`);
+  const page = await open(t, server, `?run=${run}`);
+  await press(page, 'Resume…');
+  const notice = page.locator('dialog .notice').first();
+  assert.equal(await notice.evaluate((element) => getComputedStyle(element, '::first-letter').textTransform), 'none');
 });

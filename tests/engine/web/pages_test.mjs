@@ -4,8 +4,9 @@ import fs from 'node:fs';
 import { test } from 'node:test';
 import { Project } from '../../support/project.mjs';
 import { Random, seed } from '../../support/random.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { exits, failedRollout, largeRun, TOKEN } from '../cli/report_runs.mjs';
-import { serve, servedJob, startJob, status, writeJob } from './server.mjs';
+import { serve, servedJob, serveTeam, startJob, status, writeJob } from './server.mjs';
 
 const runsIn = (html) => [...html.matchAll(/id="run-(.*?)"/g)].map(([, id]) => id);
 const linkTo = (html, label) => html.match(new RegExp(`href="\\?([^"]*)">${label}`))[1].replaceAll('&amp;', '&');
@@ -112,4 +113,59 @@ test('a notification links to the page of its run', async (t) => {
   assert.equal(JSON.parse(project.read('sent')).url, `https://ops.test/runbook/?run=${run}`);
   configure('http://localhost:7420/#token=abc');
   assert.match((await project.runbook('resume')).output, /web needs a url/);
+});
+
+test('the list, the page and New run have the parameters that a resume has corrected', async (t) => {
+  const { project, server, run } = await servedJob(t, 1, `local p = recipe { params = {
+      host = param.string {}, zone = param.string { default = 'us' }, size = param.string { default = 'small' } } }
+    step('a', function() sh('test ' .. p.host .. p.zone .. ' = righteu') end) gate 'go'`, '-p', 'host=wrong');
+  const found = async (q) => runsIn((await server.get('page', { q })).html);
+  assert.deepEqual(await found('host=wrong'), [run]);
+  await exits(project, 10, 'resume', '-p', 'host=right', '-p', 'zone=eu', '--may-change', 'host', '--may-change', 'zone');
+  await exits(project, 0, 'resume', '--approve', 'go');
+  assert.deepEqual([await found('host=right zone=eu'), await found('host=wrong')], [[run], []]);
+  assert.match((await server.get('page')).html, /<code>host=right {2}zone=eu<\/code>/);
+  await server.shows(run, /Succeeded[^]*Given parameters<\/dt><dd>host=right {2}zone=eu</);
+  assert.match((await server.get('page', { recipe: 'job.lua', from: run })).html, /name="p.zone"[^>]* value="eu"/);
+});
+
+test('searches ignore the case of any letter, and find items by their keys and long values by their ends', async (t) => {
+  const { server, run } = await servedJob(t, 0, `recipe { params = { why = param.string {} } }
+    each('copy', { 'a/x.txt', 'b*', 'Ärger' }, function() end)`, '-p', `why=Ärger ${'x'.repeat(200)} end`);
+  for (const [q, runs] of [['ärger', [run]], ['A\u0308RGER', [run]], ['end', [run]], ['örger', []]]) {
+    assert.deepEqual(runsIn((await server.get('page', { q: `why= ${q}` })).html), runs, q);
+  }
+  for (const [filter, count] of [['a/x.txt', 1], ['copy/a/x', 1], ['a%2Fx', 1], ['b*', 1], ['ärger', 1], ['copy/', 3], ['a/y', 0]]) {
+    assert.match((await server.get('page', { run, filter })).html, new RegExp(`>${count} matching step`), filter);
+  }
+});
+
+test('the list shows that a gate has expired, although no event says so', async (t) => {
+  const { server } = await servedJob(t, 10, "gate('go', { expires = '3s' })");
+  await waitUntil(async () => /go: expired, waiting for a resume/.test((await server.get('page')).html));
+});
+
+test('a user of the proxy has one name in the header, the sessions and the decisions', async (t) => {
+  const project = new Project(t);
+  writeJob(project, "gate 'one' gate 'two'");
+  const ada = (await serveTeam(project, '--operators', 'ada'))('ada');
+  const { run } = await ada.submit({ action: 'run', recipe: 'job.lua' });
+  await ada.shows(run, /Resume…/);
+  await ada.act(run, 'approve', 1);
+  const html = await ada.shows(run, /Resume…[^]*two <span class="muted">needs/);
+  assert.deepEqual([...new Set(html.match(/ada@[\w.-]+/g))], ['ada@web']);
+  assert.match(html, /Started by ada@web[^]*Session 2[^]*by ada@web on \w/);
+});
+
+test('a manual step is done, not approved, and an operator is pointed to Resume', async (t) => {
+  const { server, run } = await servedJob(t, 10, "manual('swap the disk', { text = 'Bay 3' })");
+  assert.doesNotMatch(await server.shows(run, /It is done…[^]*It cannot be done…/), /Approve…|Deny…/);
+  assert.match((await server.form(run, 'approve', 1)).html, />It is done: swap the disk<[^]*>It is done</);
+  await server.act(run, 'approve', 1);
+  assert.doesNotMatch(await server.shows(run, /waiting for a resume[^]*Use Resume/), /Ask /);
+});
+
+test('an error shows the last version of a progress line', async (t) => {
+  const { server, run } = await servedJob(t, 1, String.raw`step('a', function() sh [[printf '1%s\r5%s\r10%s\nend\n' 0% 0% 0%; false]] end)`);
+  assert.doesNotMatch(await server.shows(run, /<pre>[^<]*^100%\nend|<pre>100%\nend/m), /50%/);
 });

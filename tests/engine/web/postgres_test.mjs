@@ -53,8 +53,8 @@ test('runs of a colleague', async (t) => {
     await host.sh(`git clone -q ${ci.root} .`);
     const server = await serve(host);
     const commit = await ci.sh('git rev-parse --short v2');
-    const otherCommit = new RegExp(`notice[^<]*${commit}`);
-    for (const [change, reason] of [['v1', otherCommit], ['v3', otherCommit], ['v2; echo edit >app.yaml', /notice[^<]*app.yaml/]]) {
+    const otherCommit = new RegExp(`Note:</b>[^<]*${commit}`);
+    for (const [change, reason] of [['v1', otherCommit], ['v3', otherCommit], ['v2; echo edit >app.yaml', /Note:<\/b>[^<]*app.yaml/]]) {
       await host.sh(`git checkout -qf ${change}`);
       assert.match(await server.onlyRecords(await startJob(ci, 10, recipe, '--fresh'), 'approve', 1), reason);
     }

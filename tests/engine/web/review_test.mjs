@@ -81,7 +81,7 @@ test('runs are told apart and found by their inputs, which New run fills in', as
   const other = await startJob(project, 0, source, '--profile', 'test_1', ...given);
   const run = await startJob(project, 0, source, '--profile', 'prod_1', '--limit', 'b', ...given);
   const server = await serve(project);
-  for (const [q, runs] of [['ob.l', [run, other]], ['PROD_ 1.4', [run]], [other.slice(3), [other]], ['dry=', []]]) {
+  for (const [q, runs] of [['ob.l', [run, other]], ['PROD_ 1.4', [run]], [other.slice(3), [other]], ['dry=false', [run, other]], ['dry=true', []], ['key=', []]]) {
     assert.deepEqual(await listed(server, { q }), runs, q);
   }
   const { html } = await server.get('page', { run });
