@@ -133,12 +133,14 @@ local function fail_changed(key, is_transient)
 end
 
 --- Handles the check option for a key that is at `index`. If the key already has the value, an outdated check is
---- excused only if it matched in an earlier attempt, which may have written that value.
+--- excused only if it matched in an earlier attempt, which may have written that value. Returns the function to
+--- call when the key has the value.
 local function verify_check(key, options, index, has_value)
   if not options.check then
-    return
+    return function() end
   end
-  local matched = ('consul.put %s %s %d'):format(options.datacenter or '', key, options.check)
+  local matched, complete = handles.numbered_key(
+    ('consul.put %s %s %d'):format(options.datacenter or '', key, options.check))
   if options.check == index then
     handles.step_flag(matched, true)
   elseif has_value and not handles.step_flag(matched) then
@@ -146,6 +148,7 @@ local function verify_check(key, options, index, has_value)
       ('consul: %s already has this value, but its index is %d, not %d'):format(key, index, options.check),
       'if it does not matter who wrote the value, compare it with consul.get first', { reason = 'changed' })
   end
+  return complete
 end
 
 --- @class consul.put.Options: consul.Options
@@ -163,15 +166,15 @@ function M.put(key, value, options)
     return there and crypto.sha256(there.value) == crypto.sha256(value), there and there.index or 0
   end
   local is_there, index = look()
-  verify_check(key, options, index, is_there)
+  local complete = verify_check(key, options, index, is_there)
   if is_there then
-    return -- also where a session that was cut off has written it
+    return complete() -- an interrupted session may have written it
   end
   local is_current = options.check == nil or options.check == index
   -- Another session's write, or our own that was sent twice, is noticed by its index.
   local call = { query = { cas = index }, body = value, idempotent = true }
   if is_current and ask(options, 'PUT', path_of(key), call).value or look() then
-    return
+    return complete()
   end
   fail_changed(key, is_current)
 end

@@ -134,9 +134,6 @@ local function states_of(targets, refspec)
   return states
 end
 
--- How often each attempt has made a push successfully.
-local completed = {}
-
 --- Returns the refspecs that were already superseded before the step first made this call. No earlier attempt can have
 --- delivered those. An identical push that this attempt has completed counts as a separate call.
 --- @param options git.Options
@@ -144,17 +141,14 @@ local completed = {}
 --- @param url string
 --- @param refspecs string[]
 --- @return table<string, boolean>
---- @return string[] counters the keys of this push in `completed`
+--- @return fun()[] counters to call when the push is complete
 local function superseded_at_first(options, remote, url, refspecs)
   local targets, found, counters = targets_of(options, remote, url), {}, {}
   for _, refspec in ipairs(refspecs) do
     local commit = client.query(options, 'rev-parse', '--verify', pushes.parse(refspec).source .. '^{}')
-    local key = ('git.push %s %s %s'):format(client.without_credentials(url), refspec, commit or '')
-    local counter = handles.session().attempt .. ' ' .. key
-    counters[#counters + 1] = counter
-    if completed[counter] then
-      key = ('%s %d'):format(key, completed[counter])
-    end
+    local key, complete = handles.numbered_key(
+      ('git.push %s %s %s'):format(client.without_credentials(url), refspec, commit or ''))
+    counters[#counters + 1] = complete
     if not handles.step_flag(key) then
       -- The push reports an unreadable repository, unless it creates it.
       local is_known, states = pcall(states_of, targets, refspec)
@@ -271,8 +265,8 @@ end
 function pushes.push(options, remote, url, refspecs)
   local was_superseded, counters = superseded_at_first(options, remote, url, refspecs)
   deliver(options, remote, url, refspecs, was_superseded)
-  for _, counter in ipairs(counters) do
-    completed[counter] = (completed[counter] or 0) + 1
+  for _, complete in ipairs(counters) do
+    complete()
   end
 end
 

@@ -174,9 +174,18 @@ local function print_of(value)
   return json.encode(prints)
 end
 
---- The key of the step's flag that the check option has matched.
+--- Returns the key of the step's flag that the check option has matched, and the function that counts the call.
 local function matched_key(options, path)
-  return ('vault.put %s %s %d'):format(options.namespace or '', path, options.check)
+  return handles.numbered_key(('vault.put %s %s %d'):format(options.namespace or '', path, options.check))
+end
+
+--- Notes a successful write, so that its match does not excuse the check of a later one.
+--- @param options vault.put.Options
+--- @param path string
+function client.complete_check(options, path)
+  if options.check then
+    select(2, matched_key(options, path))()
+  end
 end
 
 --- Handles the check option for a secret that already has the data. An outdated check is excused only if it matched in
@@ -186,7 +195,7 @@ end
 --- @param version integer the secret's current version
 function client.verify_unchanged(options, path, version)
   local is_outdated = options.check and (options.check == 0 or options.check ~= version)
-  if is_outdated and not handles.step_flag(matched_key(options, path)) then
+  if is_outdated and not handles.step_flag((matched_key(options, path))) then
     handles.refuse('RB0704',
       ('vault: %s already has this data, but does not match check = %d'):format(path, options.check),
       'if it does not matter who wrote the data, compare it with vault.get first', { reason = 'changed' })

@@ -108,17 +108,8 @@ local function put_unread(options, path, place, metadata, data)
   return answer.value.data.version
 end
 
---- @class vault.put.Options: vault.get.Options
---- @field check? integer write only if the secret is still at this version; 0 writes only if it does not exist
-
---- Writes a secret, replacing all its fields. If the token can read the secret, an unchanged secret is not rewritten.
---- Effect: idempotent
---- Errors: RB0704 · RB0701 · RB0702 · RB0703
---- @param path string secret path in the form that `vault kv put` accepts, such as "secret/web"
---- @param data table fields to write, such as { password = secret }
---- @param options vault.put.Options
---- @return integer version
-function M.put(path, data, options)
+--- Returns the secret's version.
+local function write_secret(path, data, options)
   local place, metadata = places(options, path, 'PUT')
   local is_read, there, version = pcall(read, options, place, metadata)
   if not is_read then
@@ -149,6 +140,22 @@ function M.put(path, data, options)
   end
   fail(('vault: %s was not written: %s'):format(path, table.concat(answer.value.errors, '; ')),
     'inspect the secret; then runbook resume', 'changed', true)
+end
+
+--- @class vault.put.Options: vault.get.Options
+--- @field check? integer write only if the secret is still at this version; 0 writes only if it does not exist
+
+--- Writes a secret, replacing all its fields. If the token can read the secret, an unchanged secret is not rewritten.
+--- Effect: idempotent
+--- Errors: RB0704 · RB0701 · RB0702 · RB0703
+--- @param path string secret path in the form that `vault kv put` accepts, such as "secret/web"
+--- @param data table fields to write, such as { password = secret }
+--- @param options vault.put.Options
+--- @return integer version
+function M.put(path, data, options)
+  local version = write_secret(path, data, options)
+  client.complete_check(options, path)
+  return version
 end
 
 M.preview.put = previews.put

@@ -341,6 +341,17 @@ return function(declared, in_lua, module_name)
     return (host.step_flag(key, value))
   end
 
+  local completed = {}
+  --- Returns a key for step_flag that differs from those of the equal calls which this attempt has completed.
+  --- @param key string identifies the call
+  --- @return string
+  --- @return fun() complete counts this call
+  function M.numbered_key(key)
+    local counter = M.session().attempt .. ' ' .. key
+    local count = completed[counter]
+    return count and ('%s %d'):format(key, count) or key, function() completed[counter] = (count or 0) + 1 end
+  end
+
   --- Returns whether fs.write or fs.copy has written a file in this run.
   --- @param path string
   --- @return boolean

@@ -18,6 +18,10 @@ function rowsOf(module, commandsFor) {
     await project.sh(direct);
     return rejected(project, { module, direct, call, state: () => project.sh(read) });
   };
+  const secondLock = (project) => {
+    const { direct, call, read } = commandsFor(project.id);
+    return rejected(project, { module, direct: `${direct} && ${direct}`, call: `${call} ${call}`, state: () => project.sh(`${read} || :`) });
+  };
   const ownLock = (project) => {
     const { direct, call, read } = commandsFor(project.id);
     const recipe = `local ${module}, attempts = require '${module}', 0
@@ -30,6 +34,7 @@ function rowsOf(module, commandsFor) {
   };
   return {
     [`${module}: a lock of another client`]: takenLock,
+    [`${module}: a lock of the same attempt`]: secondLock,
     [`${module}: a lock of an earlier attempt`]: ownLock,
   };
 }
