@@ -47,6 +47,18 @@ bool is_own_failure(const TracedCall& call) {
   return call.is_own() && call.end.status == replay::CallStatus::failed;
 }
 
+/// Returns whether a read has returned a failed status instead of raising an error.
+bool is_failed_check(const TracedCall& call) {
+  const Json& result = call.end.value;
+  if (!call.is_own() || call.type != replay::CallClass::read ||
+      call.end.status != replay::CallStatus::ok || !result.is_object()) {
+    return false;
+  }
+  const bool is_request = call.primitive.starts_with("http.");
+  const Json status = result.value(is_request ? "status" : "code", Json());
+  return status.is_number_integer() && (is_request ? status >= 400 : status != 0);
+}
+
 /// Returns the failure that the last attempt has raised again, or has answered with `fail`.
 const TracedCall* ending_failure(const replay::Trace& trace) {
   const std::size_t latest = trace.attempts.size() - 1;
@@ -54,9 +66,10 @@ const TracedCall* ending_failure(const replay::Trace& trace) {
   bool has_later_read = false;
   for (auto call = trace.calls.rbegin(); call != trace.calls.rend() && call->attempt == latest;
        ++call) {
-    if (is_own_failure(*call)) {
-      const bool is_cause = std::ranges::count(outcome.rethrown, call->key) > 0 ||
-                            (outcome.called_fail && !has_later_read);
+    const bool is_answered = outcome.called_fail && !has_later_read;
+    if (is_own_failure(*call) ||
+        (is_failed_check(*call) && is_answered && outcome.rethrown.empty())) {
+      const bool is_cause = std::ranges::count(outcome.rethrown, call->key) > 0 || is_answered;
       return is_cause && !call->is_skipped ? &*call : nullptr;
     }
     has_later_read |= call->type == replay::CallClass::read;
@@ -73,7 +86,7 @@ void note_kept_reaction(const RunState& state, const Attempt& attempt, const rep
     return;
   }
   const auto first = std::ranges::find_if(trace.calls, [cause](const TracedCall& call) {
-    return is_own_failure(call) && call.key == cause->key;
+    return (is_own_failure(call) || is_failed_check(call)) && call.key == cause->key;
   });
   if (first->attempt == cause->attempt) {
     return;

@@ -7,6 +7,7 @@ import { StopProject } from './cases.mjs';
 const CHANGE = `process.sh { 'echo v2 >>"$HOME/effects"', idempotent = true }`;
 const IN_STEPS = `local ok, problem = pcall(step, 'deploy', function() ${CHANGE} verify() end)
   if not ok then step('back', function() effect 'v1' end) error(problem, 0) end`;
+const STATUS = `process.sh { 'test -e "$HOME/online"', reads = true, check = false }.code`;
 const NOTE = /the\s+reaction\s+to\s+this\s+failure\s+has\s+not\s+run/;
 
 for (const [name, recipe, flags, rerun] of [
@@ -14,6 +15,8 @@ for (const [name, recipe, flags, rerun] of [
   ['in a nested step', `step('release', function() ${IN_STEPS} end)`, [], 'release/back'],
   ['in the same step', `step('deploy', function() ${CHANGE}
     local ok, problem = pcall(verify) if not ok then effect 'v1' error(problem, 0) end end)`, ['--repeat', 'deploy'], 'deploy'],
+  ['after a check that raises no error', `step('deploy', function() ${CHANGE}
+    if ${STATUS} ~= 0 then effect 'v1' fail 'unhealthy' end end)`, ['--repeat', 'deploy'], 'deploy'],
 ]) {
   test(`the second failure names a rollback ${name}, and its printed command rolls back again`, async (t) => {
     const project = new StopProject(t);
@@ -34,6 +37,8 @@ for (const [name, recipe] of Object.entries({
     if not pcall(fs.read, 'optional') then effect 'fallback' end verify() end)`,
   'a reaction that only reads': `local ok, problem = pcall(step, 'check', verify)
     if not ok then step('inspect', function() fs.exists 'log' end) error(problem, 0) end`,
+  'work after a read that succeeds': "step('a', function() process.sh { 'true', reads = true } effect 'a' fail 'no' end)",
+  'work that a failed status has selected': `step('a', function() if ${STATUS} ~= 0 then effect 'create' end verify() end)`,
   'another item': "each('host', { 'a', 'b' }, { keep_going = true }, function(host) if host == 'a' then verify() end effect(host) end)",
   on_fail: "on_fail({ reverts = false }, function() effect 'alert' end) step('check', verify)",
 })) {
