@@ -11,6 +11,8 @@ namespace runbook::records {
 inline constexpr ScopedRecord<StringMap> kOutcomes{"changed", "outcomes "};
 /// True while an idempotent call is running whose result will tell whether it changed anything.
 inline constexpr ScopedRecord<bool> kUnreported{"changed", "unreported "};
+/// By the `creates` path of an idempotent command that was executed. A once call has its arguments.
+inline constexpr ScopedRecord<bool> kCreatedPath{"changed", "created "};
 
 struct Deployment {
   std::string call{};

@@ -187,7 +187,9 @@ int Adapter::Impl::begin_traced_body(lua_State* L, const Primitive& primitive, J
 
 TracedSpec Adapter::Impl::traced_spec(lua_State* L, const Primitive& primitive) {
   const bool is_polling = scheduler.scope().attempt->number > 1 && is_called_by(L, "polled");
-  return traced.spec_of(primitive, where(L), is_polling);
+  const bool is_built_in =
+      !primitive.function->in_lua || primitives.find(primitive.name) != nullptr;
+  return traced.spec_of(primitive, where(L), is_polling, is_built_in);
 }
 
 void Adapter::Impl::check_input(const Primitive& primitive, const Json& options) {

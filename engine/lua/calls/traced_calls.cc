@@ -15,6 +15,7 @@
 #include "engine/lua/output_text.h"
 #include "engine/lua/values.h"
 #include "engine/module/planned_objects.h"
+#include "engine/step/replay/changed_field.h"
 #include "engine/step/replay/replayed_call.h"
 
 namespace runbook::lua {
@@ -72,20 +73,24 @@ Task<Scheduler::Push> finish_body(Attempt& attempt, BodyEnd end) {
   co_return push;
 }
 
-bool reports_change(const Function& function) {
-  return function.will_change == nullptr && !function.in_lua &&
+bool reports_change(const Function& function, bool is_built_in) {
+  if (!is_built_in) {
+    return true;  // it need not declare its result
+  }
+  return function.will_change == nullptr &&
          std::ranges::any_of(function.returns.fields, [&function](const Field& field) {
-           return field.name == "changed" ||
+           return is_change_field(field.name, !function.in_lua) ||
                   (field.name == "outcome" && function.replay.has_outcomes);
          });
 }
 
 }  // namespace
 
-TracedSpec TracedCalls::spec_of(const Primitive& primitive, std::string site, bool is_polling) {
+TracedSpec TracedCalls::spec_of(const Primitive& primitive, std::string site, bool is_polling,
+                                bool is_built_in) {
   return {.traits = &primitive.function->replay,
           .reverts_nothing = primitive.function->reverts_nothing || is_polling,
-          .reports_change = reports_change(*primitive.function),
+          .reports_change = reports_change(*primitive.function, is_built_in),
           .site = std::move(site),
           .describe = [this, &primitive](const Json& options) {
             LiveCall call(session_, nullptr, host_, options, nullptr, {}, {});

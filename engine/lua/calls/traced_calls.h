@@ -17,7 +17,8 @@ class TracedCalls {
       : scheduler_(scheduler), session_(session), host_(host) {}
 
   /// Returns CallSpec::traced for a call at this "file:line".
-  TracedSpec spec_of(const Primitive& primitive, std::string site, bool is_polling);
+  TracedSpec spec_of(const Primitive& primitive, std::string site, bool is_polling,
+                     bool is_built_in);
   /// In a step with `reads = true`, sets that option for a command that declares no effect.
   void inherit_reads(const Function& function, Json& options);
 

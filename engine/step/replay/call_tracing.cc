@@ -65,6 +65,8 @@ void CallTracing::finish(Json& result) {
   }
   if (own_) {
     own_->finish(result);
+  } else if (enclosing_ != nullptr) {
+    enclosing_->finish_inner_call(spec_, result);
   }
 }
 
@@ -81,6 +83,8 @@ Json CallTracing::fail(const Error& error) {
     if (std::optional<Json> earlier = own_->fail(error)) {
       return std::move(*earlier);
     }
+  } else if (enclosing_ != nullptr) {
+    enclosing_->fail_inner_call(error);
   }
   throw Error(error);
 }

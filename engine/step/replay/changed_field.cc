@@ -2,6 +2,8 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
+#include <array>
 #include <map>
 #include <set>
 #include <utility>
@@ -15,9 +17,11 @@
 namespace runbook {
 namespace {
 
-const char* changed_field_of(const Json& result) {
-  for (const char* name : {"changed", "removed"}) {
-    if (result.contains(name) && result.at(name).is_boolean()) {
+constexpr std::array kChangeFields{"changed", "removed", "deleted", "stopped", "freed"};
+
+const char* changed_field_of(const Json& result, bool is_native) {
+  for (const char* name : kChangeFields) {
+    if (result.contains(name) && result.at(name).is_boolean() && is_change_field(name, is_native)) {
       return name;
     }
   }
@@ -30,7 +34,7 @@ bool was_unneeded(const replay::EarlierCall* earlier) {
     return false;
   }
   const Json& result = earlier->finished->end.value;
-  const char* field = changed_field_of(result);
+  const char* field = changed_field_of(result, true);
   return field != nullptr && result.at(field) == false;
 }
 
@@ -85,30 +89,14 @@ std::string change_name(AttemptReplay& replay, MadeCall& call) {
   return call.primitive + " " + to_hex(sha256(subject)).substr(0, digits);
 }
 
-}  // namespace
-
+/// Returns the key of the call's record, and counts the call.
 std::string next_change_key(AttemptReplay& replay, MadeCall& call) {
   const std::string name = change_name(replay, call);
   return fmt::format("{} {}", name, replay.change_counts[name]++);
 }
 
-UnreportedChange::UnreportedChange(AttemptReplay& replay, MadeCall& call) {
-  const Attempt& attempt = replay.attempt;
-  const std::string name = change_name(replay, call);
-  key_ = fmt::format("{} {}", name, replay.change_counts[name]);
-  was_interrupted_ =
-      records::kUnreported.find(replay.session.state(), attempt.path, key_).value_or(false);
-  if (!was_interrupted_) {
-    replay.session.journal.append(records::kUnreported.event(true, key_), attempt.path,
-                                  attempt.number);
-  }
-}
-
-bool UnreportedChange::apply(Json& result) const {
-  if (!was_interrupted_) {
-    return false;
-  }
-  if (const char* field = changed_field_of(result)) {
+void report_change(Json& result, bool is_native) {
+  if (const char* field = changed_field_of(result, is_native)) {
     result[field] = true;
   }
   for (Json* object : objects_with_outcome(result)) {
@@ -117,16 +105,9 @@ bool UnreportedChange::apply(Json& result) const {
       outcome = outcome == "unchanged" ? "configured" : "labeled";
     }
   }
-  return true;
 }
 
-void UnreportedChange::end(AttemptReplay& replay, bool has_succeeded) const {
-  if (has_succeeded || !was_interrupted_) {
-    replay.session.journal.append(records::kUnreported.event(false, key_), replay.attempt.path,
-                                  replay.attempt.number);
-  }
-}
-
+/// Records that the call changes something, unless it only reverts the step's later work.
 void record_change(AttemptReplay& replay, const std::string& key,
                    const replay::EarlierCall* earlier) {
   const Attempt& attempt = replay.attempt;
@@ -136,6 +117,7 @@ void record_change(AttemptReplay& replay, const std::string& key,
   }
 }
 
+/// Corrects kubectl's `outcome`, in a result that is an object or a list of objects.
 bool restore_outcomes(AttemptReplay& replay, MadeCall& call, const replay::EarlierCall* earlier,
                       Json& result) {
   Json restored = result;
@@ -176,28 +158,98 @@ bool restore_outcomes(AttemptReplay& replay, MadeCall& call, const replay::Earli
   return true;
 }
 
-bool restore_changed_field(AttemptReplay& replay, MadeCall& call, std::string key,
-                           const replay::EarlierCall* earlier, Json& result) {
-  const char* field = changed_field_of(result);
-  if (field == nullptr) {
-    return call.traits->has_outcomes && restore_outcomes(replay, call, earlier, result);
+}  // namespace
+
+bool is_change_field(std::string_view name, bool is_native) {
+  return is_native ? std::ranges::count(kChangeFields, name) > 0
+                   : name == "changed" || name == "removed";
+}
+
+ChangedField::ChangedField(AttemptReplay& replay, MadeCall& call, const CallSpec& spec)
+    : replay_(replay), call_(call), will_change_(spec.traced.will_change), is_native_(spec.run) {
+  if (will_change_) {
+    key_ = next_change_key(replay, call);
+  } else if (spec.traced.reports_change) {
+    const std::string name = change_name(replay, call);
+    unreported_key_ = fmt::format("{} {}", name, replay.change_counts[name]);
+    was_interrupted_ =
+        records::kUnreported.find(replay.session.state(), replay.attempt.path, unreported_key_)
+            .value_or(false);
   }
-  if (key.empty()) {
-    key = next_change_key(replay, call);
+}
+
+void ChangedField::record_unreported(bool value) {
+  const Attempt& attempt = replay_.attempt;
+  if (!unreported_key_.empty() &&
+      records::kUnreported.find(replay_.session.state(), attempt.path, unreported_key_)
+              .value_or(false) != value) {
+    replay_.session.journal.append(records::kUnreported.event(value, unreported_key_), attempt.path,
+                                   attempt.number);
+  }
+}
+
+void ChangedField::begin(const replay::EarlierCall* earlier) {
+  if (std::exchange(has_begun_, true)) {
+    return;
+  }
+  if (will_change_ && will_change_()) {
+    record_change(replay_, key_, earlier);
+  }
+  record_unreported(true);
+}
+
+void ChangedField::note_certain_change(const replay::EarlierCall* earlier) {
+  if (key_.empty()) {
+    key_ = next_change_key(replay_, call_);
+    record_change(replay_, key_, earlier);
+  }
+}
+
+bool ChangedField::restore(const replay::EarlierCall* earlier, Json& result) {
+  const char* field = changed_field_of(result, is_native_);
+  if (field == nullptr) {
+    return call_.traits->has_outcomes && restore_outcomes(replay_, call_, earlier, result);
+  }
+  if (key_.empty()) {
+    key_ = next_change_key(replay_, call_);
   }
   const bool present = result.at(field) == true;
   if (present) {
-    record_change(replay, key, earlier);
+    record_change(replay_, key_, earlier);
   }
-  if (present == records::kChanged.exists(replay.session.state(), replay.attempt.path, key)) {
+  if (present == records::kChanged.exists(replay_.session.state(), replay_.attempt.path, key_)) {
     return false;
   }
   const bool is_doubtful = earlier != nullptr && (present || earlier->relies_on_false);
-  if (is_doubtful && !doubt_field(replay, call, *earlier->finished, field, !present, present)) {
+  if (is_doubtful && !doubt_field(replay_, call_, *earlier->finished, field, !present, present)) {
     return false;
   }
   result[field] = !present;
   return true;
+}
+
+bool ChangedField::finish(const replay::EarlierCall* earlier, Json& result) {
+  bool is_replaced = false;
+  if (was_interrupted_) {
+    const Json reported = result;
+    report_change(result, is_native_);
+    is_replaced = result != reported;
+  }
+  is_replaced |= restore(earlier, result);
+  if (has_begun_ || was_interrupted_) {
+    record_unreported(false);
+  }
+  return is_replaced;
+}
+
+void ChangedField::fail(const Error& error, bool has_acted) {
+  if (error.detail.contains("applied")) {
+    Json applied = replay_.session.vault.conceal(error.detail.at("applied"));
+    restore_outcomes(replay_, call_, nullptr, applied);  // records them for the next attempt
+  }
+  if (has_begun_ && !was_interrupted_ && !has_acted) {
+    record_unreported(false);
+  }
 }
 
 }  // namespace runbook

@@ -4,41 +4,51 @@
 // The fact that a call changes something is recorded in the journal, with the commit that precedes
 // the call anyway. So a step with a single change needs no trace.
 
+#include <functional>
 #include <string>
+#include <string_view>
 
+#include "engine/step/calls.h"
 #include "engine/step/replay/attempt_replay.h"
 
 namespace runbook {
 
-/// Returns the key of the call's record, and counts the call.
-std::string next_change_key(AttemptReplay& replay, MadeCall& call);
-/// Records that the call changes something, unless it only reverts the step's later work.
-void record_change(AttemptReplay& replay, const std::string& key,
-                   const replay::EarlierCall* earlier);
+/// Returns whether a boolean result field of this name tells whether the call changed something.
+/// A function that is not built in may use `stopped` or `deleted` for a state.
+bool is_change_field(std::string_view name, bool is_native);
 
-/// Tracks a call that cannot predict whether it changes anything. If it is interrupted, the
-/// evidence is lost, so its repetition counts as a change.
-class UnreportedChange {
+/// Tracks whether one idempotent call changes something. If the call cannot predict that and is
+/// interrupted, the evidence is lost, so its repetition counts as a change.
+///
+/// `earlier` is null if the trace does not have the call.
+class ChangedField {
  public:
-  /// Records that the call begins.
-  UnreportedChange(AttemptReplay& replay, MadeCall& call);
-  /// Makes the result report a change if an earlier execution was interrupted. Returns whether one
-  /// was. Call it before restore_changed_field(), which records the change.
-  bool apply(Json& result) const;
-  /// Records that the call has ended.
-  void end(AttemptReplay& replay, bool has_succeeded) const;
+  /// `replay` and `call` must outlive this.
+  ChangedField(AttemptReplay& replay, MadeCall& call, const CallSpec& spec);
+
+  /// Call it before the side effect. Does nothing the second time.
+  void begin(const replay::EarlierCall* earlier);
+  /// Records a change that the body of a function in Lua has announced.
+  void note_certain_change(const replay::EarlierCall* earlier);
+  /// Corrects the field, and returns whether it did. If using the field is a conflict, sets
+  /// Attempt::watched_field.
+  bool finish(const replay::EarlierCall* earlier, Json& result);
+  /// `has_acted`: a side effect of the call has succeeded, so the failure counts as an
+  /// interruption.
+  void fail(const Error& error, bool has_acted);
 
  private:
-  std::string key_;
-  bool was_interrupted_ = false;
-};
+  void record_unreported(bool value);
+  bool restore(const replay::EarlierCall* earlier, Json& result);
 
-/// Corrects the field in the result of an idempotent call, and returns whether it did. If using the
-/// field is a conflict, sets Attempt::watched_field. `key` may be empty, and `earlier` null.
-bool restore_changed_field(AttemptReplay& replay, MadeCall& call, std::string key,
-                           const replay::EarlierCall* earlier, Json& result);
-/// Does the same for kubectl's `outcome`, in a result that is an object or a list of objects.
-bool restore_outcomes(AttemptReplay& replay, MadeCall& call, const replay::EarlierCall* earlier,
-                      Json& result);
+  AttemptReplay& replay_;
+  MadeCall& call_;
+  std::function<bool()> will_change_;
+  std::string key_;             ///< of its kChanged record, once the call is counted
+  std::string unreported_key_;  ///< empty unless only the result tells
+  bool is_native_ = false;
+  bool was_interrupted_ = false;
+  bool has_begun_ = false;
+};
 
 }  // namespace runbook

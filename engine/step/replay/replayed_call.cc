@@ -46,7 +46,6 @@ ReplayedCall::ReplayedCall(Session& session, Attempt& attempt, CallSpec& spec)
       in_lua_(!spec.run),
       can_preview_(spec.traced.changes_nothing),
       reports_change_(spec.traced.reports_change),
-      will_change_(std::move(spec.traced.will_change)),
       nested_steps_(attempt.nested_steps) {
   call_.type = class_of(spec.effect);
   call_.primitive = spec.primitive;
@@ -63,6 +62,9 @@ ReplayedCall::ReplayedCall(Session& session, Attempt& attempt, CallSpec& spec)
     call_.arguments = spec.arguments;
   } else {
     call_.arguments = std::move(spec.arguments);
+  }
+  if (spec.effect == Effect::idempotent) {
+    change_.emplace(replay_, call_, spec);
   }
 }
 
@@ -82,9 +84,6 @@ std::optional<Json> ReplayedCall::replay() {
     tracer.locate(call_);
     tracer.targets.watch(call_.source);
     call_.source_stamp = tracer.targets.stamp_of(call_.source);
-  }
-  if (will_change_) {
-    change_key_ = next_change_key(replay_, call_);
   }
   if (replay_.has_earlier_calls()) {
     tracer.identify(call_);
@@ -299,13 +298,23 @@ void ReplayedCall::add_inner_call(const CallSpec& spec) {
     once_calls_.emplace_back(spec.primitive, spec.fingerprint());
   }
   const auto changes = spec.arguments.find("changes");  // an option of process.run
-  if (changes != spec.arguments.end() && *changes == call_.primitive && change_key_.empty()) {
-    change_key_ = next_change_key(replay_, call_);
-    record_change(replay_, change_key_, earlier_);
+  if (changes != spec.arguments.end() && *changes == call_.primitive && change_) {
+    change_->note_certain_change(earlier_);
+  }
+  inner_change_.reset();
+  if (reports_change_ && spec.effect == Effect::idempotent) {  // the body may use the field too
+    inner_call_.primitive = call_.primitive + "/" + spec.primitive;
+    inner_call_.traits = spec.traced.traits;
+    inner_call_.arguments = spec.arguments;
+    inner_call_.target.clear();
+    inner_change_.emplace(replay_, inner_call_, spec);
   }
 }
 
 bool ReplayedCall::begin_effect() {
+  if (inner_change_) {
+    inner_change_->begin(nullptr);
+  }
   // A new temporary directory affects nothing, and its path is not known yet.
   const bool is_new_directory = call_.traits->is_temporary && call_.target.empty();
   if (call_.type == CallClass::read || (in_lua_ && !has_inner_effect_) || is_new_directory ||
@@ -315,10 +324,8 @@ bool ReplayedCall::begin_effect() {
   if (!call_.reverts_nothing) {
     RollbackWatch::of(replay_.session).note_effect(replay_.attempt, call_.name());
   }
-  if (will_change_ && will_change_()) {
-    record_change(replay_, change_key_, earlier_);
-  } else if (reports_change_ && call_.type == CallClass::idempotent) {
-    unreported_.emplace(replay_, call_);
+  if (change_) {
+    change_->begin(earlier_);
   }
   replay_.has_reader |= call_.type == CallClass::idempotent && call_.traits->key.empty() &&
                         (call_.traits->file.empty() || !call_.source.empty());

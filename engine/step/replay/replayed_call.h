@@ -6,7 +6,6 @@
 // and end it with finish(), fail() or interrupt(). All but the last may throw SessionStop.
 // replayed_call_end.cc implements the end of a call.
 
-#include <functional>
 #include <optional>
 #include <string>
 #include <utility>
@@ -58,6 +57,9 @@ class ReplayedCall {
 
   /// For a primitive written in Lua: notes a call of its body.
   void add_inner_call(const CallSpec& spec);
+  /// One of these follows, unless that call is interrupted.
+  void finish_inner_call(const CallSpec& spec, Json& result);
+  void fail_inner_call(const Error& error);
 
  private:
   std::optional<Json> replay_for_undo();
@@ -66,6 +68,7 @@ class ReplayedCall {
   std::optional<Json> resolve_repeated_change(const replay::EarlierCall& earlier);
   std::optional<Json> resolve_overwritten_edit();
   void note_file_content();
+  void note_created_path(const Json& result);
   void note_deployments(const Json& result);
   /// `problem` has `{}` for this call, and may have another for `follower`.
   bool resolve(StopKind kind, const std::string& subject, const replay::TracedCall& earlier,
@@ -80,15 +83,16 @@ class ReplayedCall {
   bool in_lua_ = false;
   bool can_preview_ = false;
   bool reports_change_ = false;
-  std::function<bool()> will_change_;
-  std::string change_key_;  ///< see changed_field.h
-  std::optional<UnreportedChange> unreported_;
+  std::optional<ChangedField> change_;  ///< of an idempotent call
+  MadeCall inner_call_;
+  std::optional<ChangedField> inner_change_;
   const replay::EarlierCall* earlier_ = nullptr;
   const replay::EarlierCall* conflicting_ = nullptr;  ///< see needs_preview()
   std::vector<std::pair<AttemptReplay*, CallTracer::OpenEffect>> open_;
   OnceCalls once_calls_;
   std::size_t nested_steps_ = 0;
   bool has_inner_effect_ = false;
+  bool has_finished_inner_effect_ = false;
   bool has_conflict_ = false;  ///< resolve() was called
   bool has_begun_ = false;
   bool has_ended_ = false;

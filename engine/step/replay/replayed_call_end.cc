@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "engine/journal/open_call.h"
+#include "engine/journal/records/change_records.h"
 #include "engine/step/replay/applied_plan.h"
 #include "engine/step/replay/changed_field.h"
 #include "engine/step/replay/deployments.h"
@@ -109,6 +110,16 @@ void ReplayedCall::note_file_content() {
   }
 }
 
+void ReplayedCall::note_created_path(const Json& result) {
+  const std::string path = string_field(call_.arguments, "creates");
+  const Attempt& attempt = replay_.attempt;
+  if (!path.empty() && has_begun_ && !in_lua_ && result.is_object() &&
+      result.value("skipped", Json()) != true) {
+    replay_.session.journal.append(records::kCreatedPath.event(true, path), attempt.path,
+                                   attempt.number);
+  }
+}
+
 void ReplayedCall::note_deployments(const Json& result) {
   if (!has_begun_ || (call_.traits->deploys == nullptr && call_.traits->rolls_back == nullptr)) {
     return;
@@ -134,13 +145,10 @@ bool ReplayedCall::finish(Json& result, bool is_data) {
     earlier_ = nullptr;
   }
   bool is_replaced = false;
-  if (call_.type == CallClass::idempotent) {
+  if (change_) {
     replay_.has_change = true;
-    is_replaced = unreported_ && unreported_->apply(result);
-    is_replaced |= restore_changed_field(replay_, call_, change_key_, earlier_, result);
-    if (unreported_) {
-      unreported_->end(replay_, true);
-    }
+    is_replaced = change_->finish(earlier_, result);
+    note_created_path(result);
   }
   if (call_.traits->is_temporary) {
     call_.target = result.get<std::string>();
@@ -181,12 +189,8 @@ std::optional<Json> ReplayedCall::fail(const Error& error) {
       has_several_commands(string_field(call_.arguments, "script"))) {
     replay_.failed_script = replay_.session.vault.conceal(error.message);
   }
-  if (call_.type == CallClass::idempotent && error.detail.contains("applied")) {
-    Json applied = replay_.session.vault.conceal(error.detail.at("applied"));
-    restore_outcomes(replay_, call_, nullptr, applied);  // records them for the next attempt
-  }
-  if (unreported_) {
-    unreported_->end(replay_, false);
+  if (change_) {
+    change_->fail(error, has_finished_inner_effect_);
   }
   set_end(CallStatus::failed, std::optional<Json>(std::in_place, error.to_json()));
   if (const TracedCall* earlier = compare_read()) {
@@ -194,6 +198,19 @@ std::optional<Json> ReplayedCall::fail(const Error& error) {
   }
   record();
   return std::nullopt;
+}
+
+void ReplayedCall::finish_inner_call(const CallSpec& spec, Json& result) {
+  has_finished_inner_effect_ |= spec.effect != Effect::read && !spec.traced.reverts_nothing;
+  if (inner_change_) {
+    inner_change_->finish(nullptr, result);
+  }
+}
+
+void ReplayedCall::fail_inner_call(const Error& error) {
+  if (inner_change_) {
+    inner_change_->fail(error, false);
+  }
 }
 
 void ReplayedCall::interrupt() {
