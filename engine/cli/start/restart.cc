@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "engine/advice/repetition_risks.h"
@@ -29,10 +30,13 @@
 #include "engine/cluster/run_draft.h"
 #include "engine/journal/cancel_reasons.h"
 #include "engine/journal/load.h"
+#include "engine/journal/open_call.h"
+#include "engine/journal/submission.h"
 #include "engine/journal/waits/open_requests.h"
 #include "engine/operator/typed_secrets.h"
 #include "engine/session/admission.h"
 #include "engine/session/context/git_state.h"
+#include "engine/session/edits/other_corrections.h"
 #include "engine/session/location/directory_change.h"
 #include "engine/session/opened_run.h"
 #include "engine/session/recipe_lock.h"
@@ -240,6 +244,36 @@ class RecipeRestart {
       throw Error(*refusal);
     }
     place_of(project_, store_, row);  // rejects a run whose project is gone
+    if (!runs_on_cluster(state)) {
+      reject_outdated_outputs(row, state);
+    }
+  }
+
+  /// Such a path may be a backup or a key, so only the operator can discard it.
+  void reject_outdated_outputs(const RunRow& row, const RunState& state) const {
+    RunOptions options = new_run_;
+    options.run = row.id;
+    const OutdatedOutputs outdated =
+        find_outdated_outputs(context_.clock, store_, context_.modules, state, std::move(options));
+    if (outdated.paths.empty()) {
+      return;
+    }
+    std::vector<std::string> names;
+    Advice::Answer renew{"to apply the change, move the old output away, and repeat this command"};
+    for (const std::filesystem::path& path : outdated.paths) {
+      const std::string name = (path.has_filename() ? path : path.parent_path()).string();
+      names.push_back(std::filesystem::path(name).lexically_proximate(options_.root).string());
+      renew.commands.emplace_back(
+          ShellLine{fmt::format("mv {} {}", shell_word(name), shell_word(name + "." + row.id))});
+    }
+    throw answered_error(
+        Code::unfinished_run,
+        fmt::format("a new run would skip the commands that have created {}, although {}. Nothing "
+                    "was changed",
+                    listed_calls(names), outdated.cause),
+        {std::move(renew),
+         {"to keep it, cancel the run, and repeat this command", {CommandLine{"cancel", row.id}}}},
+        Json{{"run", row.id}});
   }
 
   void check_environment(const RunRow& row, const RunState& state) const {

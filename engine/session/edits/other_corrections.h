@@ -1,7 +1,9 @@
 #pragma once
 // A changed parameter or secret rejects a session before it compares its files and code. This finds
-// those corrections in a copy of the run, so that one question covers all of them.
+// those corrections in a copy of the run, so that one question covers all of them. --restart finds
+// them in the same way.
 
+#include <filesystem>
 #include <optional>
 #include <set>
 #include <string>
@@ -20,5 +22,15 @@ struct OtherCorrections {
 /// `allowed` accepts the new values. Changes neither the run nor its files. Returns nothing if the
 /// session would fail for another reason. REQUIRES: the session has appended no event.
 OtherCorrections find_other_corrections(const PreparedRun& run, const RunOptions& allowed);
+
+struct OutdatedOutputs {
+  std::string cause{};  ///< the corrections
+  std::set<std::filesystem::path> paths{};
+};
+
+/// Returns the `creates` paths that `run` has made before a correction, and for which a new run
+/// would skip their commands. `options` are those of the new run, but name the earlier one.
+OutdatedOutputs find_outdated_outputs(Clock& clock, Store& store, const ModuleList& modules,
+                                      const RunState& run, RunOptions options);
 
 }  // namespace runbook
