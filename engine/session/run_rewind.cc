@@ -16,7 +16,6 @@
 #include "engine/session/admission.h"
 #include "engine/session/location/directory_change.h"
 #include "engine/session/prepared_run.h"
-#include "engine/step/replay/rollback_watch.h"
 
 namespace runbook {
 namespace {
@@ -90,7 +89,6 @@ std::unique_ptr<RunLock> rewind_before_session(const RunContext& context, RunOpt
   run.take_inputs(context.reporter);
   const RunState& state = run.parts.journal.state();
   const event::RunRewound rewound = rewind_event(state, options.run, options.from);
-  record_interrupted_rollbacks(run.parts.session, rewound.forgotten);
   run.parts.journal.close();
   append_directly(store, options.run, context.clock, {{.payload = rewound}});
   if (!options.is_from_prompt) {

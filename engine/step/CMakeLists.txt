@@ -11,6 +11,7 @@ runbook_library(runbook_step HOT
     replay/rules/rules.cc masked_diff.cc
     probes.cc replay/command_consent.cc replay/finished_work.cc replay/recorded_deployments.cc replay/changed_inputs.cc
     expected_requests.cc replay/edited_code.cc replay/removed_items.cc replay/old_commits.cc replay/kept_reactions.cc
+    replay/discarded_attempts.cc replay/fixed_approvals.cc
     moves/equal_calls.cc moves/likely_renames.cc moves/work_accounting.cc moves/work_question.cc moves/work_status.cc moves/work_transfer.cc
   LINK runbook_files runbook_advice
   PRIVATE dependency_dtl)

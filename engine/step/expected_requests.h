@@ -12,6 +12,8 @@
 #include <string_view>
 #include <vector>
 
+#include "engine/base/json.h"
+
 namespace runbook {
 
 /// A step, item, group, loop or call of a recipe.
@@ -23,6 +25,8 @@ struct ExpectedRequest {
   bool is_in_item = false;
   bool has_literal_name = false;  ///< its name is not computed
   bool is_unloaded_call = false;  ///< a recipe that the run has not called, whose steps are unknown
+  Json question =
+      Json::value_t::null;  ///< the `text` and `show` of a question, if they are certain
 };
 
 /// Evaluates the recipe. `wanted` has the paths whose enclosing steps must be entered.

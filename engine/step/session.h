@@ -139,6 +139,9 @@ struct Session {
   /// Returns whether this session must neither start nor recover the step.
   std::function<bool(const std::string& path)> is_held;
   LookAhead look_ahead;
+  /// Returns the same for the sources that the run had at this event, with the present values. May
+  /// be empty unless an unfinished item precedes an edit.
+  std::function<LookAhead(Sequence event)> look_back;
   /// Called before each attempt of a step: may wait, skip the step, or stop the session. `cancel`:
   /// what is around the step ends.
   std::function<Task<void>(const std::string& path, Kind kind, CancelPtr cancel)> before_attempt;

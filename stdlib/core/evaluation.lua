@@ -98,9 +98,9 @@ local function request(path, snapshot, fn, ...)
   return status, value
 end
 
-function host.step(name, options, fn)
+local function step(name, options, fn, question)
   local path = native.path(scope, name)
-  native.reach(path, item_path, options and options.renamed_from, fn)
+  native.reach(path, item_path, options and options.renamed_from, fn, false, question)
   local status, value, is_pending = request(path, function()
     return capture.snapshot(fn)
   end, fn)
@@ -110,9 +110,17 @@ function host.step(name, options, fn)
   return raising(status == 'ok', value)
 end
 
+function host.step(name, options, fn)
+  return step(name, options, fn)
+end
+
 host.wait_until = host.step
 function host.question(_, name, _, options)
-  return host.step(name, { renamed_from = options and options.renamed_from }, function() return options end)
+  local content = options and { text = options.text, show = options.show }
+  local _, _, was_asked = native.wanted(native.path(scope, name))
+  local is_certain = native.is_listing and was_asked and not has_guessed and not capture.marker_in(content, {})
+  return step(name, { renamed_from = options and options.renamed_from }, function() return options end,
+    is_certain and content)
 end
 
 function host.sleep(name)

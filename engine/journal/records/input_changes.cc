@@ -39,7 +39,10 @@ void add_edited_values(const RunState& state, const InputHistory& history,
     if (step != nullptr && has_result(step->state) &&
         entry.value.found > history.current_at(*step)) {
       for (const std::string& name : entry.value.names) {
-        users[{entry.value.is_allowed, name}].push_back(step);
+        InputHistory::Steps& steps = users[{entry.value.is_allowed, name}];
+        if (steps.empty() || steps.back() != step) {  // a gate can have two records
+          steps.push_back(step);
+        }
       }
     }
   }

@@ -20,7 +20,6 @@
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/records/work_records.h"
 #include "engine/lua/library_search.h"
-#include "engine/session/edits/fixed_approvals.h"
 #include "engine/session/edits/inserted_steps.h"
 #include "engine/session/edits/look_ahead.h"
 #include "engine/session/edits/result_users.h"
@@ -32,8 +31,10 @@
 #include "engine/session/start_command.h"
 #include "engine/step/fingerprint.h"
 #include "engine/step/replay/changed_inputs.h"
+#include "engine/step/replay/discarded_attempts.h"
 #include "engine/step/replay/edited_code.h"
 #include "engine/step/replay/finished_work.h"
+#include "engine/step/replay/fixed_approvals.h"
 
 namespace runbook {
 namespace {
@@ -62,25 +63,6 @@ bool has_edited_function(const RunState& state, const InputHistory& history,
                          const StepState& step) {
   const auto code = records::kEditedCode.find(state, step.path);
   return code && code->second != step.body && code->first > history.current_at(step);
-}
-
-/// Returns the entries of EditedValues::names for the steps that a finished one has run without.
-std::vector<std::string> names_of_missed_steps(const RunState& state,
-                                               const std::vector<std::string>& paths) {
-  std::vector<std::string> inserted;
-  std::vector<std::string> withdrawn;
-  for (const std::string& path : paths) {
-    const StepState* step = state.find_step(path);
-    (step != nullptr && is_withdrawn(*step) ? withdrawn : inserted).push_back(path);
-  }
-  std::vector<std::string> names;
-  if (!inserted.empty()) {
-    names.push_back(inserted_steps_name(inserted));
-  }
-  if (!withdrawn.empty()) {
-    names.push_back(inserted_steps_name(withdrawn) + kWithdrawnSuffix);
-  }
-  return names;
 }
 
 void record_inserted_steps(Session& session, const ComparedSteps& compared) {
@@ -165,6 +147,7 @@ Task<RunVersions> EditCheck::read_versions() {
 }
 
 Task<void> EditCheck::compare() {
+  co_await record_rewound_rollbacks(session_);
   const RunState& state = session_.state();
   RunVersions versions;
   bool is_due = false;
@@ -180,8 +163,12 @@ Task<void> EditCheck::compare() {
     if (!is_due && settled.size() > version.size()) {
       session_.notice(settled.substr(version.size()));
     }
-    if (is_due || !session_.replayed.edited.empty()) {
+    if (is_due || !session_.replayed.edited.empty() ||
+        (!version.empty() && has_unfinished_item(state))) {
       versions = co_await read_versions();
+      session_.look_back = earlier_requests(
+          run_.parts, options_.root,
+          {.file = options_.recorded_recipe(), .parameters = run_.inputs.values}, versions);
     }
   } catch (const Error& error) {
     is_due = false;
@@ -189,6 +176,7 @@ Task<void> EditCheck::compare() {
   }
   ignore_reformatted_steps(session_, versions);
   record_edited_code(session_);
+  record_changed_approvals(session_);
   if (!is_due) {
     co_return;
   }
@@ -251,7 +239,7 @@ bool EditCheck::record(const ComparedSteps& compared) {
       }
     }
     if (step.kind == Kind::gate && !edited.names.empty()) {
-      edited.names = {"a shown value"};
+      edited.names = {kShownValue};
     }
     if (!finding.differences.empty() && !records::kWasEdited.exists(state, path)) {
       session_.journal.append(records::kWasEdited.event(true), path);

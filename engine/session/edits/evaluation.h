@@ -56,6 +56,7 @@ struct Evaluation {
     std::int64_t body = 0;  ///< in a listing: the hash of its function
     bool is_call = false;
     bool has_function = false;
+    Json question = Json::value_t::null;  ///< as in ExpectedRequest
   };
   std::vector<Request> requests;  ///< in the order of the recipe
   std::vector<Setup> setups;

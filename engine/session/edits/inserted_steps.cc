@@ -12,6 +12,7 @@
 #include "engine/advice/earlier_work.h"
 #include "engine/base/path.h"
 #include "engine/journal/given_up.h"
+#include "engine/journal/records/edited_values.h"
 #include "engine/journal/records/input_records.h"
 #include "engine/journal/records/kinds.h"
 
@@ -195,6 +196,24 @@ std::string inserted_steps_name(const std::vector<std::string>& inserted) {
     }
   }
   return count <= kNamedSteps ? text : fmt::format("{} and {} more", text, count - kNamedSteps);
+}
+
+std::vector<std::string> names_of_missed_steps(const RunState& state,
+                                               const std::vector<std::string>& paths) {
+  std::vector<std::string> inserted;
+  std::vector<std::string> withdrawn;
+  for (const std::string& path : paths) {
+    const StepState* step = state.find_step(path);
+    (step != nullptr && is_withdrawn(*step) ? withdrawn : inserted).push_back(path);
+  }
+  std::vector<std::string> names;
+  if (!inserted.empty()) {
+    names.push_back(inserted_steps_name(inserted));
+  }
+  if (!withdrawn.empty()) {
+    names.push_back(inserted_steps_name(withdrawn) + kWithdrawnSuffix);
+  }
+  return names;
 }
 
 }  // namespace runbook

@@ -38,5 +38,8 @@ void add_withdrawals(Insertions& insertions, const Session& session, const Evalu
                      const std::set<std::string>& finished);
 /// Returns the entry for EditedValues::names.
 std::string inserted_steps_name(const std::vector<std::string>& inserted);
+/// Returns the entries of EditedValues::names for the steps that a finished one has run without.
+std::vector<std::string> names_of_missed_steps(const RunState& state,
+                                               const std::vector<std::string>& paths);
 
 }  // namespace runbook

@@ -1,6 +1,10 @@
 #include "engine/session/edits/look_ahead.h"
 
+#include <algorithm>
 #include <chrono>
+#include <cstddef>
+#include <memory>
+#include <optional>
 #include <string_view>
 #include <utility>
 
@@ -51,7 +55,8 @@ void add_requests(EvaluationContext& context, const EvaluatedRecipe& recipe, boo
                         .is_scope = child || (!request.is_call && !request.has_function),
                         .is_in_item = is_in_item || !request.item.empty(),
                         .has_literal_name = literal_names.contains(last_segment(request.path)),
-                        .is_unloaded_call = request.is_call && !child});
+                        .is_unloaded_call = request.is_call && !child,
+                        .question = request.question});
     if (child && !recipe.source(child->file)) {  // the file has been renamed
       requests.back().is_unloaded_call = true;
     } else if (child) {
@@ -86,6 +91,38 @@ std::vector<ExpectedRequest> list_requests(EngineParts& parts, const std::filesy
   std::vector<ExpectedRequest> requests;
   add_requests(context, recipe, false, requests);
   return requests;
+}
+
+bool has_unfinished_item(const RunState& state) {
+  return std::ranges::any_of(state.steps, [](const StepState& step) {
+    return step.kind == Kind::item && !has_result(step.state) && step.state != State::pending;
+  });
+}
+
+std::function<LookAhead(Sequence)> earlier_requests(EngineParts& parts,
+                                                    const std::filesystem::path& root,
+                                                    const EvaluatedRecipe& recipe,
+                                                    const RunVersions& versions) {
+  const auto sources =
+      std::make_shared<const RunVersions>(RunVersions{.sessions = versions.sessions,
+                                                      .texts = versions.texts,
+                                                      .results = {},
+                                                      .renames = {},
+                                                      .new_paths = {}});
+  return [&parts, root, recipe, sources](Sequence event) -> LookAhead {
+    const std::vector<Sequence>& starts = parts.journal.state().starts;
+    const auto session =
+        static_cast<std::size_t>(std::ranges::upper_bound(starts, event) - starts.begin() - 1);
+    EvaluatedRecipe earlier = recipe;
+    earlier.source = [sources, session](const std::string& path) -> std::optional<std::string> {
+      const auto& hashes = sources->sessions.at(session).sources;
+      const auto hash = hashes.find(path);
+      return hash == hashes.end() ? std::nullopt : std::optional(sources->texts.at(hash->second));
+    };
+    return [&parts, root, earlier](const std::set<std::string>& wanted) {
+      return list_requests(parts, root, earlier, wanted);
+    };
+  };
 }
 
 }  // namespace runbook

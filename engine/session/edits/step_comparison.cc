@@ -11,9 +11,9 @@
 #include "engine/journal/records/edited_values.h"
 #include "engine/journal/records/input_records.h"
 #include "engine/journal/records/kinds.h"
-#include "engine/session/edits/fixed_approvals.h"
 #include "engine/session/edits/inserted_steps.h"
 #include "engine/session/edits/same_code.h"
+#include "engine/step/replay/fixed_approvals.h"
 
 namespace runbook {
 namespace {

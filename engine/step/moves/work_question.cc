@@ -208,11 +208,15 @@ bool has_new_step_before_finished_one(const RunState& state, const ExpectedReque
   return false;
 }
 
-/// An evaluation gives a list that a call supplies its recorded items, so it lacks only an item
-/// that the recipe itself no longer has.
+/// Both evaluations have the present results, and give a list that a call supplies its recorded
+/// items. So they differ only if the recipe itself no longer has the item.
 bool was_deleted_by_edit(const Session& session, const StepState& item) {
+  const auto has_item = [&item](const LookAhead& version) {
+    return ExpectedRequests(version, {item.path}).find(item.path) != nullptr;
+  };
   return was_edited_between(session.state(), item.started, session.state().last + 1) &&
-         ExpectedRequests(session.look_ahead, {item.path}).find(item.path) == nullptr;
+         !has_item(session.look_ahead) &&
+         (!session.look_back || has_item(session.look_back(item.started)));
 }
 
 }  // namespace

@@ -43,9 +43,10 @@ Reaction reaction_to(const RunState& state, const StepChanges& changes, const st
       continue;
     }
     reaction.ends_with_effect = call.type != replay::CallClass::read;
-    // A failed command may have taken effect. At the site of the cause, it is only a retry.
+    // A failed command may have taken effect. One helper may make both a check and a rollback.
+    const bool is_retry = call.site == cause.site && call.type == cause.type;
     const bool may_have_acted = status_of(state, step, call) != replay::CallStatus::failed ||
-                                (call.site != cause.site && has_exited(call));
+                                (!is_retry && has_exited(call));
     if (call.is_effect() && !rewritten.contains(call.target) && may_have_acted) {
       const CallState* once = once_call_of(state, step, call);
       reaction.effects.push_back(once == nullptr ? call.name() : call_command(*once));
@@ -73,6 +74,20 @@ bool has_rollback_since(const RunState& state, const std::string& failed, Sequen
   return std::ranges::any_of(recorded_rollbacks(state), [&](const Rollback& rollback) {
     return rollback.failed == failed && rollback.failure >= failure;
   });
+}
+
+std::vector<Rollback> possible_rollback(const StepChanges& changes, const std::string& failed,
+                                        Sequence failure, const std::vector<std::string>& effects) {
+  if (effects.empty()) {
+    return {};
+  }
+  std::optional<Rollback> rollback = changes.latest_before(failure, failed);
+  if (!rollback) {
+    return {};
+  }
+  rollback->effects = listed_calls(effects);
+  rollback->failed = failed;
+  return {*rollback};
 }
 
 ReplayConflict question_about(const Rollback& rollback, bool rewinds) {
@@ -115,22 +130,9 @@ void RollbackWatch::resolve_skipped_change(Attempt& attempt, const replay::Trace
   }
   const Sequence failure = failed->end.sequence;
   const Reaction reaction = reaction_to(state, changes_, attempt.path, trace, *failed);
-  add_inside_step(possible_rollback(attempt.path, failure, reaction.effects), attempt, failure);
+  add_inside_step(possible_rollback(changes_, attempt.path, failure, reaction.effects), attempt,
+                  failure);
   resolve(attempt);
-}
-
-std::vector<Rollback> RollbackWatch::possible_rollback(
-    const std::string& failed, Sequence failure, const std::vector<std::string>& effects) const {
-  if (effects.empty()) {
-    return {};
-  }
-  std::optional<Rollback> rollback = changes_.latest_before(failure, failed);
-  if (!rollback) {
-    return {};
-  }
-  rollback->effects = listed_calls(effects);
-  rollback->failed = failed;
-  return {*rollback};
 }
 
 void RollbackWatch::add_inside_step(std::vector<Rollback> found, const Attempt& attempt,
@@ -171,7 +173,7 @@ void RollbackWatch::note_failed_attempt(const Attempt& attempt, const replay::Tr
   for (auto cause = causes.rbegin(); cause != causes.rend() && found.empty(); ++cause) {
     const Reaction reaction = reaction_to(state, changes_, attempt.path, trace, **cause);
     if (reaction.ends_with_effect || !outcome.rethrown.empty()) {
-      found = possible_rollback(attempt.path, (*cause)->end.sequence, reaction.effects);
+      found = possible_rollback(changes_, attempt.path, (*cause)->end.sequence, reaction.effects);
     }
   }
   add_inside_step(std::move(found), attempt, causes.back()->end.sequence);
@@ -197,7 +199,7 @@ void RollbackWatch::update_failed_run() {
   }
   std::vector<Rollback> found = module_rollbacks(session_.state(), "", *run_failure_);
   if (found.empty()) {
-    found = possible_rollback("", *run_failure_, changes_.since(*run_failure_, alerts_));
+    found = possible_rollback(changes_, "", *run_failure_, changes_.since(*run_failure_, alerts_));
   }
   for (Rollback& rollback : found) {
     rollback.failure = *run_failure_;
@@ -263,7 +265,7 @@ void RollbackWatch::resolve_new_branch(Attempt& attempt, const replay::TracedCal
   std::vector<Rollback> found = module_rollbacks(state, attempt.path, failure);
   const Reaction reaction = reaction_to(state, changes_, attempt.path, trace, earlier);
   if (found.empty() && (has_failed || reaction.ends_with_effect)) {
-    found = possible_rollback(attempt.path, failure, reaction.effects);
+    found = possible_rollback(changes_, attempt.path, failure, reaction.effects);
   }
   add_inside_step(std::move(found), attempt, failure);
   resolve(attempt);
@@ -301,37 +303,14 @@ void RollbackWatch::resolve_remaining() {
 }
 
 std::optional<Rollback> RollbackWatch::interrupted_rollback(const Attempt& attempt) const {
-  return interrupted_rollback(attempt.path, attempt.replay->trace);
+  return find_interrupted_rollback(session_.state(), changes_, attempt.path, attempt.replay->trace);
 }
 
-std::optional<Rollback> RollbackWatch::interrupted_rollback(const std::string& step,
-                                                            const replay::Trace& trace) const {
-  const RunState& state = session_.state();
-  for (const replay::TracedCall* call : failures_before_interruption(trace)) {
-    if (is_ending(step) || has_rollback_since(state, step, call->end.sequence)) {
-      break;
-    }
-    const Reaction reaction = reaction_to(state, changes_, step, trace, *call);
-    auto found = possible_rollback(step, call->end.sequence, reaction.effects);
-    if (!found.empty()) {
-      found.front().failure = call->end.sequence;
-      return found.front();
-    }
-  }
-  return std::nullopt;
-}
-
-void RollbackWatch::note_discarded_trace(const std::string& step) {
-  Attempt attempt;
-  attempt.path = step;
-  replay::Trace trace;
-  try {
-    trace = StoredTrace(session_, attempt).load();
-  } catch (const Error& unreadable) {  // --rerun is the answer to an unreadable trace
-    session_.warn("trace_error", unreadable.message);
-  }
-  if (const std::optional<Rollback> rollback = interrupted_rollback(step, trace)) {
-    add_inside_step({*rollback}, attempt, rollback->failure);
+void RollbackWatch::add_interrupted(const Rollback& rollback) {
+  if (!has_rollback_since(session_.state(), rollback.failed, rollback.failure)) {
+    Attempt attempt;
+    attempt.path = rollback.failed;
+    add_inside_step({rollback}, attempt, rollback.failure);
   }
 }
 
@@ -353,14 +332,21 @@ void RollbackWatch::decide(Attempt& attempt, Rollback& rollback) {
   conflicts.ask_about_rollback(question_about(rollback, rewinds));
 }
 
-void record_interrupted_rollbacks(Session& session, const std::vector<std::string>& discarded) {
-  const RunState& state = session.state();
-  RollbackWatch watch(session);  // the session's own must not see the records that are discarded
-  for (const std::string& path : discarded) {
-    if (records::kTrace.exists(state, path) && !is_only_replayed(state, path)) {
-      watch.note_discarded_trace(path);
+std::optional<Rollback> find_interrupted_rollback(const RunState& state, const StepChanges& changes,
+                                                  const std::string& step,
+                                                  const replay::Trace& trace) {
+  for (const replay::TracedCall* call : failures_before_interruption(trace)) {
+    if (is_ending(step) || has_rollback_since(state, step, call->end.sequence)) {
+      break;
+    }
+    const Reaction reaction = reaction_to(state, changes, step, trace, *call);
+    auto found = possible_rollback(changes, step, call->end.sequence, reaction.effects);
+    if (!found.empty()) {
+      found.front().failure = call->end.sequence;
+      return found.front();
     }
   }
+  return std::nullopt;
 }
 
 void take_rollback_answers(Session& session) {

@@ -47,14 +47,10 @@ class RollbackWatch {
   void resolve_remaining();
   /// Returns a possible rollback by an interrupted attempt that is not recorded yet.
   std::optional<Rollback> interrupted_rollback(const Attempt& attempt) const;
-  /// Records such a rollback for the step's trace, which --rerun is about to discard.
-  void note_discarded_trace(const std::string& step);
+  /// Records such a rollback of a discarded attempt, unless the journal has it.
+  void add_interrupted(const Rollback& rollback);
 
  private:
-  std::optional<Rollback> interrupted_rollback(const std::string& step,
-                                               const replay::Trace& trace) const;
-  std::vector<Rollback> possible_rollback(const std::string& failed, Sequence failure,
-                                          const std::vector<std::string>& effects) const;
   void add_inside_step(std::vector<Rollback> found, const Attempt& attempt, Sequence failure);
   void decide(Attempt& attempt, Rollback& rollback);
 
@@ -67,7 +63,12 @@ class RollbackWatch {
   bool was_rethrown_ = false;  ///< the recipe caught the run's error before it escaped
 };
 
-/// Calls note_discarded_trace() for the unfinished ones among the steps that --rerun discards.
+/// Returns a possible rollback by an interrupted attempt in the step's trace, unless `state` has
+/// it.
+std::optional<Rollback> find_interrupted_rollback(const RunState& state, const StepChanges& changes,
+                                                  const std::string& step,
+                                                  const replay::Trace& trace);
+/// Records those of the steps that --rerun is about to discard. Defined in discarded_attempts.cc.
 void record_interrupted_rollbacks(Session& session, const std::vector<std::string>& discarded);
 /// Calls take_answers() if the session has any, before the recipe starts.
 void take_rollback_answers(Session& session);

@@ -10,6 +10,7 @@
 #include "engine/io/passing_clock.h"
 #include "engine/journal/stops/failed_command.h"
 #include "engine/journal/undo_order.h"
+#include "engine/step/replay/discarded_attempts.h"
 #include "engine/step/replay/rules/values.h"
 #include "engine/step/step_events.h"
 #include "engine/store/shared_store.h"
@@ -89,10 +90,11 @@ void StoredTrace::open_file() {
 replay::Trace StoredTrace::load() {
   const std::optional<records::TraceRecord> found =
       records::kTrace.find(session_.state(), attempt_.path);
-  if (!found) {
-    return {};
-  }
-  record_ = *found;
+  return found ? load(*found) : replay::Trace();
+}
+
+replay::Trace StoredTrace::load(const records::TraceRecord& record) {
+  record_ = record;
   try {
     open_file();
     replay::Trace trace = file_->load(record_.lines);
@@ -229,6 +231,10 @@ Task<void> remove_unneeded_traces(Session& session) {
     }
   }
   const bool is_abandoned = state.cancel || undo_has_begun(state);
+  const bool is_rewound = std::ranges::count(state.steps, State::pending, &StepState::state) > 0;
+  if (is_rewound && !is_abandoned && session.is_replaying() && has_discarded_attempt(state)) {
+    co_return;  // the next session may have to examine it
+  }
   std::set<std::string> needed;
   for (const auto& entry : records::kTrace.all(state)) {
     const StepState* step = state.find_step(entry.scope);

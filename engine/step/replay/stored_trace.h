@@ -24,6 +24,8 @@ class StoredTrace {
   /// Returns the step's trace, and continues it; an empty one if the journal names none. Throws
   /// Error if it cannot be read, and then begins a new one.
   replay::Trace load();
+  /// Does the same for a trace that the journal no longer names.
+  replay::Trace load(const records::TraceRecord& record);
   bool exists() const { return file_.has_value(); }
 
   void add(Json record) { unwritten_.push_back(std::move(record)); }

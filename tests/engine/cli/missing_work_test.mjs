@@ -252,6 +252,18 @@ describe('one printed command gets past', { concurrency: 2 }, () => {
     assert.equal(project.ledger(), 'a b last');
   });
 
+  test('a failed item that has left the list of setup after an edit, unless the edit has deleted it', async (t) => {
+    const steps = (list) => [`local ready = setup(function() return require('fs').exists 'ready' end)
+      each('l', ${list}, ${PARTLY_DONE})`];
+    const changing = steps("ready and { 'b' } or { 'a', 'b' }");
+    const project = await edited(t, changing, [...changing, LAST]);
+    await project.resume(12);
+    assert.match(await project.resume(12), /RB1208.*"l\/a" \(did not finish\)/);
+    await project.follow(0, '--removed');
+    assert.equal(project.ledger(), 'a b last');
+    await (await edited(t, steps("{ 'a', 'b' }"), steps("{ 'b' }"))).resume(0);
+  });
+
   test('the --once-for value of a recipe that has moved', async (t) => {
     const project = new EditedProject(t);
     project.recipe([A], 'other.lua');

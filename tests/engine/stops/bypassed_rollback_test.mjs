@@ -51,6 +51,18 @@ test('a rollback command that fails may have taken effect', async (t) => {
   }
 });
 
+test('so may one that the same helper runs as the check', async (t) => {
+  const project = new StopProject(t);
+  await project.fails(`local function run(options) process.sh(options) end\n${DEPLOY}\nstep('check', function()
+    if not pcall(run, { 'test -e online', reads = true }) then
+      run { 'echo v1 >>effects; false', idempotent = true }
+      fail 'unhealthy'
+    end
+  end)`);
+  await project.exits(11, 'resume');
+  assert.match(await project.exits(11, 'resume', '--repeat', 'check'), /may have rolled back step "deploy"/);
+});
+
 const KILLED = `process.sh 'echo v1 >>effects; kill -9 $PPID'`;
 
 test('--rerun of a step that was killed in a rollback asks, and both printed resumes answer it', async (t) => {
@@ -77,6 +89,39 @@ for (const [step, code, expected] of [['check', 11, ['v2', 'v1']], ['deploy', 0,
     const output = await project.exits(code, 'resume', '--from', step, '--yes');
     assert.deepEqual(project.lines('effects'), expected);
     if (code !== 0) await project.exits(0, ...output.match(/runbook (resume \S+ --reuse .*)/)[1].split(' '));
+  });
+}
+
+async function killedInRollback(t, deploy = DEPLOY) {
+  const project = new StopProject(t);
+  project.recipe(`step('prepare', function() effect 'prepare' end)\n${deploy}\nstep('check', function()
+    if not pcall(verify) then process.sh { 'echo v1 >>effects; kill -9 $PPID', idempotent = true } fail 'unhealthy' end end)`);
+  await project.exits(null, 'run', 'r.lua');
+  project.write('online', '');
+  return project;
+}
+
+for (const [name, deploy] of Object.entries({
+  'a once call': DEPLOY,
+  'an idempotent call': "step('deploy', function() process.sh { 'echo v2 >>effects', idempotent = true } end)",
+})) {
+  test(`a resume asks after a rewind of a step that was killed while it rolled back ${name}`, async (t) => {
+    const project = await killedInRollback(t, deploy);
+    await project.exits(0, 'rewind', '@last', '--to', 'check', '--yes');
+    await project.exits(11, 'resume');
+    const output = await project.exits(11, 'resume');
+    assert.match(output, /may have rolled back\s+step\s+"deploy"/);
+    await project.exits(0, ...output.match(/runbook (resume \S+ --reuse .*)/)[1].split(' '));
+    assert.deepEqual(project.lines('effects'), ['prepare', 'v2', 'v1']);
+  });
+}
+
+for (const targets of [['deploy'], ['check', 'deploy']]) {
+  test(`nothing is asked after a rewind to ${targets.join(', and then to ')}`, async (t) => {
+    const project = await killedInRollback(t);
+    for (const target of targets) await project.exits(0, 'rewind', '@last', '--to', target, '--yes');
+    await project.exits(0, 'resume');
+    assert.deepEqual(project.lines('effects'), ['prepare', 'v2', 'v1', 'v2']);
   });
 }
 
