@@ -109,12 +109,13 @@ void check_finally_replay(const PreparedRun& run, const RunOptions& options,
     return;
   }
   const bool fails_outside_steps = failure && failure->path.empty();
-  // After a rewind, the remaining results need not fit together, and no edit would help.
+  // After a rewind, new results may lead to other steps.
   const bool was_rewound = std::ranges::count(state.steps, State::pending, &StepState::state) > 0;
   const bool is_known = failure && last_error && failure->message == last_error->message &&
                         has_replayed_last_step(session);
-  const bool lacks_steps = options.accept_changes && !has_replayed_last_step(session);
-  if (!was_rewound && (lacks_steps || (fails_outside_steps && !is_known))) {
+  const bool lacks_steps =
+      options.accept_changes && !was_rewound && !has_replayed_last_step(session);
+  if (lacks_steps || (fails_outside_steps && !is_known)) {
     Error error(Code::finally_missing,
                 fmt::format("cannot find all finally handlers, because the {} recipe {}",
                             options.accept_changes ? "current" : "stored",
@@ -122,12 +123,6 @@ void check_finally_replay(const PreparedRun& run, const RunOptions& options,
                                                 : "does not have the steps of this run"));
     advise_on_failed_recipe(error, options);
     throw SessionStop(RunPhase::failed, std::move(error));
-  }
-  if (fails_outside_steps) {
-    session.warn(
-        "failed_replay",
-        fmt::format("the replay of the recipe has failed, so no later finally handler runs: {}",
-                    failure->message));
   }
 }
 

@@ -14,7 +14,6 @@ constexpr bool kNotInQuiet = false;
 constexpr auto kRows = std::to_array<NoticeKind>({
     // Sessions
     {"changed_context"},
-    {"failed_replay"},
     {"failure_outside_steps", printed, kNotInQuiet},
     {"invalid_title"},
     {"kept_after_rerun"},

@@ -1,7 +1,6 @@
 #include "engine/session/edits/evaluation.h"
 
 #include <ctime>
-#include <optional>
 #include <utility>
 
 #include <lua.hpp>
@@ -210,7 +209,7 @@ class EvaluationPass {
     return 4;
   }
 
-  // reach(path, item, renamed_from, function?, is_call?)
+  // reach(path, item, renamed_from, function?, is_call?, question?)
   int reach(lua_State* L) {
     const bool has_body = recipe_.listing != EvaluatedRecipe::Listing::none && lua_isfunction(L, 4);
     result_.requests.push_back(
@@ -220,7 +219,8 @@ class EvaluationPass {
          .renamed_from = lua_type(L, 3) == LUA_TSTRING ? lua::text_at(L, 3) : std::string(),
          .body = has_body ? state_.sources().of(L, 4).hash : 0,
          .is_call = lua_toboolean(L, 5) != 0,
-         .has_function = lua_isfunction(L, 4)});
+         .has_function = lua_isfunction(L, 4),
+         .question = lua_istable(L, 6) ? lua::to_json(L, 6, "the question") : Json()});
     return 0;
   }
 

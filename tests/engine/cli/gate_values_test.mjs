@@ -80,6 +80,24 @@ describe('the values of an approval', { concurrency: 2 }, () => {
       await project.exits(11, 'resume', '-p', 'n=500');
       assert.match(await project.exits(10, 'resume', '-p', 'n=500', '--rerun', path), /1 -> 500/);
     });
+
+    test(`a gate inside ${place} stops a resume in which setup changes its values`, async (t) => {
+      const project = new Project(t, { AMOUNT: '10' });
+      project.write('r.lua', `local p = setup(function()
+          return { amount = require('process').sh { 'echo $AMOUNT', reads = true }.text, other = require('process').sh { 'echo $$', reads = true }.text }
+        end)
+        local amount = p.amount
+        ${gate}
+        step('count', function() gate('list', { show = { count = #require('fs').list '.' } }) end)
+        step('pay', function() error 'declined' end)`);
+      assert.match(await project.exits(1, 'run', 'r.lua', '--approve', path, '--approve', 'count/list'), /declined/);
+      for (const [amount, code, ...flags] of [[10, 1], [999, 11], [10, 1], [999, 11], [999, 1, '--reuse', path], [999, 1], [500, 11]]) {
+        project.env.AMOUNT = String(amount);
+        assert.match(await project.exits(code, 'resume', ...flags), code === 1 ? /declined/ : /a shown value has changed/);
+      }
+      assert.match(await project.exits(10, 'resume', '--rerun', path), /10"? -> "?500/);
+      assert.match(await project.exits(1, 'resume', '--approve', path), /declined/);
+    });
   }
 
   test('a renamed gate is compared with its former self', async (t) => {

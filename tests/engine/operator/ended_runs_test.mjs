@@ -77,12 +77,15 @@ test('a cancel after a rewind runs the finally handlers that the run had reached
   assert.equal(project.ledger(), 'lock prepare unlock');
 });
 
-test('a cancel warns if old and new results keep it from reaching a finally handler', async (t) => {
+test('a cancel needs --force if old and new results keep it from reaching a finally handler', async (t) => {
   const project = new RepairProject(t, `local id = step('create', function() return uuid() end)
     local disk = step('disks', function() return { [id] = { name = 'd' } } end)[id].name
     finally(does(disk))
     gate 'go'`);
   await project.run(10);
   await project.exits(0, 'runbook resume --from create --yes --until create');
-  assert.match(await project.exits(0, 'runbook cancel @last'), /warning: .*no later finally handler runs/);
+  assert.match(await project.exits(12, 'runbook cancel @last'), /RB1228[^]*runbook cancel \S+ --force/);
+  assert.notEqual(await project.state(), 'cancelled');
+  await project.exits(0, 'runbook cancel @last --force');
+  assert.equal(await project.state(), 'cancelled');
 });
