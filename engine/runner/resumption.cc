@@ -13,6 +13,7 @@
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/open_call.h"
+#include "engine/lua/calls/last_effect.h"
 #include "engine/lua/globals/targets.h"
 #include "engine/runner/reverted_deployments.h"
 #include "engine/session/rerun_outputs.h"
@@ -26,13 +27,37 @@
 namespace runbook {
 namespace {
 
+struct FinalChecks {
+  bool have_passed = false;
+};
+
+/// No step is left, so a target with a final check has the same stop and answer as in that check.
+Task<void> check_targets_at_end(PreparedRun& run) {
+  for (const lua::Target& target : run.globals.targets) {
+    if (!run.parts.journal.state().targets.contains(target.name) ||
+        (target.final_check && lua::is_excused_target(run.globals, target.name))) {
+      continue;
+    }
+    try {
+      co_await lua::check_target(run.globals, target);
+    } catch (const Error& error) {
+      if (!target.final_check || !error.transient) {
+        throw;
+      }
+      lua::stop_for_unchecked_target(run.globals, target.name, error.message);
+    }
+  }
+}
+
 /// A `finally` that was cut off may have torn a target down, which does not answer then; that keeps
 /// nobody from ending the run. Another target is refused all the same.
 Task<void> check_targets_again(PreparedRun& run) {
   const bool is_ending_already = std::ranges::any_of(
       run.parts.journal.state().steps, [](const StepState& step) { return is_ending(step.path); });
+  const bool has_passed_final_checks = run.parts.host.of_session<FinalChecks>().have_passed;
   try {
-    co_await check_targets(run);
+    Task<void> check = has_passed_final_checks ? check_targets_at_end(run) : check_targets(run);
+    co_await std::move(check);
   } catch (const Error& error) {
     if (!is_ending_already || !is_ending(run.parts.session.replayed.next) || !error.transient) {
       throw;
@@ -52,7 +77,12 @@ Task<void> check_finished_work(PreparedRun& run) {
     co_return;
   }
   std::vector<OutdatedWork> findings;
-  co_await find_reverted_deployments(run.parts, findings);
+  // A target that need not answer has the deployments that were made through its handle.
+  const bool is_excused =
+      std::ranges::any_of(run.globals.targets, [&run](const lua::Target& target) {
+        return lua::is_excused_target(run.globals, target.name);
+      });
+  co_await find_reverted_deployments(run.parts, is_excused, findings);
   co_await run.edits.compare();
   find_changed_inputs(session, findings);
   if (!findings.empty()) {
@@ -208,7 +238,7 @@ Task<void> look_before_done(PreparedRun& run) {
   try {
     if (!run.globals.targets.empty()) {
       co_await find_services_again(run.parts);
-      co_await check_targets(run);
+      co_await check_targets_at_end(run);
     }
     co_await check_finished_work(run);
   } catch (const Error& error) {
@@ -243,14 +273,17 @@ Task<void> run_final_checks(PreparedRun& run) {
   if (targets.empty() || has_begun_finally(run.parts.journal.state())) {
     co_return;
   }
+  const std::string last = run.parts.host.of_session<lua::LastEffect>().primitive;
+  const bool may_have_stopped_it = !last.empty() && !last.starts_with("eth.");
   try {
     for (const lua::Target& target : targets) {
-      co_await lua::check_target_finally(run.globals, target);
+      co_await lua::check_target_finally(run.globals, target, may_have_stopped_it);
     }
   } catch (const Error& error) {
     const bool is_open = error.code == Code::transaction_open;
     throw SessionStop(is_open ? RunPhase::unknown : RunPhase::failed, error);
   }
+  run.parts.host.of_session<FinalChecks>().have_passed = true;
 }
 
 void warn_of_rotated_parameters(const PreparedRun& run) {

@@ -8,8 +8,9 @@
 
 namespace runbook {
 
-/// Adds a finding for each deployment that is not as the run left it. Prints a note for one that
-/// cannot be read.
-Task<void> find_reverted_deployments(EngineParts& parts, std::vector<OutdatedWork>& findings);
+/// Adds a finding for each deployment that is not as the run left it. Throws SessionStop for one
+/// that cannot be read, unless --reuse names its step, or `is_excused`.
+Task<void> find_reverted_deployments(EngineParts& parts, bool is_excused,
+                                     std::vector<OutdatedWork>& findings);
 
 }  // namespace runbook

@@ -223,7 +223,7 @@ local function final_check(account)
     if seen.query.account == account.name then
       local ok, problem = pcall(check_execution, account, seen)
       if not ok then
-        verdict = { warning = 'the executions could not be checked again: ' .. tostring(problem) }
+        verdict = { unknown = 'the executions could not be checked again: ' .. tostring(problem) }
       elseif problem then
         return problem .. '. A new run would propose the calls a second time'
       end

@@ -82,7 +82,7 @@ Task<Json> call_check(Globals& globals, const Target& target, Ref function, Json
 /// The run itself may have stopped the target, and its next step may be the one that starts it.
 /// Throws `error` unless the operator has said so.
 void accept_unreadable_target(Globals& globals, const std::string& name, Error error) {
-  if (std::ranges::count(globals.hooks.excused_targets, name) == 0) {
+  if (!is_excused_target(globals, name)) {
     const RunState& state = globals.session.state();
     if (!state.cancel && !globals.session.settings.replay_only) {
       add_answer(error, {"if the run itself has stopped or removed this target",
@@ -167,8 +167,7 @@ Task<void> confirm_other_state(Globals& globals, const Scope& scope, std::string
     co_return;
   }
   const std::string message = fmt::format("{}: {}", name, difference);
-  const bool is_excused = std::ranges::count(globals.hooks.excused_targets, name) > 0;
-  if (is_excused || session.dry_run != nullptr) {
+  if (is_excused_target(globals, name) || session.dry_run != nullptr) {
     session.warn("other_state", ForeignText{message});
     co_return;
   }
@@ -188,17 +187,44 @@ Task<void> confirm_other_state(Globals& globals, const Scope& scope, std::string
   co_await session.confirm(scope, stop, lines);
 }
 
-Task<void> check_target_finally(Globals& globals, Target target) {
+bool is_excused_target(const Globals& globals, const std::string& name) {
+  return std::ranges::count(globals.hooks.excused_targets, name) > 0;
+}
+
+void stop_for_unchecked_target(const Globals& globals, const std::string& name,
+                               const std::string& reason) {
+  CommandLine::Options excuses;  // other handles may use the same system
+  for (const Target& target : globals.targets) {
+    if (target.final_check && globals.session.state().targets.contains(target.name)) {
+      excuses.push_back(option_with_value("--may-change", target.name));
+    }
+  }
+  const std::string run = globals.session.journal.run();
+  throw SessionStop(
+      RunPhase::interrupted,
+      answered_error(
+          Code::target_unconfirmed, fmt::format("{}: {}", name, reason),
+          {{"all steps have finished. To repeat the check", {CommandLine{"resume", run}}},
+           {"or finish without it, if the run itself has stopped or replaced this target",
+            {CommandLine{"resume", run, excuses}}}}));
+}
+
+Task<void> check_target_finally(Globals& globals, Target target, bool may_have_stopped_it) {
   Session& session = globals.session;
   if (!session.state().targets.contains(target.name)) {
     co_return;  // it could not be read, and the recipe caught that error
   }
   const Json recorded = session.vault.from_references(session.state().targets.at(target.name));
   const Json found = co_await call_check(globals, target, target.final_check, recorded);
-  if (found.is_object() && found.contains("warning")) {
+  const bool is_unknown = found.is_object() && found.contains("unknown");
+  if (is_unknown && !is_excused_target(globals, target.name) &&
+      !(may_have_stopped_it && string_field(found, "evidence") == "local")) {
+    stop_for_unchecked_target(globals, target.name, value_text(found.at("unknown")));
+  }
+  if (is_unknown || (found.is_object() && found.contains("warning"))) {
+    const std::string text = value_text(found.at(is_unknown ? "unknown" : "warning"));
     co_await session.journal.durable();  // the steps are shown first
-    session.warn("target_remark", format_sentence("{}: {}", target.name,
-                                                  ForeignText{value_text(found.at("warning"))}));
+    session.warn("target_remark", format_sentence("{}: {}", target.name, ForeignText{text}));
   } else if (found != true) {
     const Json message = found == false || found.is_null() ? Json("its final check failed") : found;
     throw SessionStop(RunPhase::interrupted,

@@ -20,8 +20,17 @@ Task<void> check_target(Globals& globals, Target target);
 Task<void> confirm_other_state(Globals& globals, const Scope& scope, std::string name,
                                std::string difference);
 
+/// Returns whether this session's --may-change names the target.
+bool is_excused_target(const Globals& globals, const std::string& name);
+
+/// Throws the SessionStop for a target that cannot be checked at the end of the run.
+[[noreturn]] void stop_for_unchecked_target(const Globals& globals, const std::string& name,
+                                            const std::string& reason);
+
 /// Calls the target's final check, and reports its warning if it returns one. Throws as
-/// check_target(). Does nothing if the target is not recorded. REQUIRES: it has a final check.
-Task<void> check_target_finally(Globals& globals, Target target);
+/// check_target(), and if the result is unknown. That is only a warning for an excused target, and
+/// for one on this machine if the run `may_have_stopped_it`. Does nothing if the target is not
+/// recorded. REQUIRES: it has a final check.
+Task<void> check_target_finally(Globals& globals, Target target, bool may_have_stopped_it);
 
 }  // namespace runbook::lua

@@ -1,6 +1,7 @@
 // sender_of, connect, verify: what a handle is made of, declared and called.
 #include <fmt/format.h>
 
+#include "engine/io/http/http_url.h"
 #include "engine/io/rpc/chain_resets.h"
 #include "modules/declaration.h"
 #include "modules/eth/chain/options.h"
@@ -92,7 +93,10 @@ Task<Json> verify_finally(Call& call) {
     co_return Json{{"message", found.waiting}, {"waiting", true}};
   }
   if (!found.warning.empty()) {
-    co_return Json{{"warning", "the run's transactions could not be checked: " + found.warning}};
+    const bool is_local = parse_origin(call.text("url")).is_loopback();
+    Json unknown{{"unknown", "the run's transactions could not be checked: " + found.warning},
+                 {"evidence", is_local ? "local" : "remote"}};
+    co_return unknown;
   }
   co_return true;
 }

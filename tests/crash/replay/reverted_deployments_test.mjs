@@ -13,20 +13,21 @@ const VERIFY = `require('process').sh { 'test -e online', reads = true }`;
  * Runs `steps` until a later step fails, and then the operator's command `meanwhile`. If the case has an `answer`, the
  * resume must stop, and that printed command must finish the run with the version `ends`. Otherwise it must finish.
  */
-async function check(project, system, { header = '', steps = system.deploy, meanwhile = ':', answer, prints, ends = 'v2' }) {
+async function check(project, system, { header = '', steps = system.deploy, meanwhile = ':', answer, code = 11, prints, restore = ':', ends = 'v2' }) {
   project.write('r.lua', `recipe { ${header} }\n${system.prelude}\n${steps}${step('verify', VERIFY)}`);
   assert.match(await project.run(1), /test -e online/);
   await project.sh(`${meanwhile}; touch online`);
-  const output = await project.exits(answer ? 11 : 0, 'runbook resume');
+  const output = await project.exits(answer ? code : 0, 'runbook resume');
   if (prints) assert.match(output, prints);
   else if (answer) assert.match(output, /was reverted to its state before step "deploy"/);
   else assert.doesNotMatch(output, /warning|has changed since|cannot check/);
   if (!answer) return;
 
   if (answer === '--reuse') await project.sh('rm online'); // the next session must not ask again
-  const command = project.suggestions().find((line) => line.includes(answer));
+  const command = project.suggestions().find((line) => line.includes(answer)) ?? /runbook resume .*--reuse.*/.exec(project.output)[0];
   await project.exits(answer === '--reuse' ? 1 : 0, command);
   if (answer === '--reuse') await project.exits(0, 'touch online; runbook resume');
+  await project.sh(restore);
   assert.equal(await project.sh(system.version), ends);
 }
 
@@ -95,7 +96,10 @@ const KUBECTL = {
   'kubectl: its namespace deleted by the run': {
     steps: APPLY + step('remove', `k():delete { 'ns/' .. space, wait = false }`), meanwhile: 'kubectl delete deployment/web',
   },
-  'kubectl: a failed read is a note': { meanwhile: 'kubectl config set-context admin --user nobody', prints: /cannot check that Deployment web/ },
+  'kubectl: a failed read stops': {
+    meanwhile: 'kubectl config set-context admin --user nobody', code: 12, answer: '--reuse', prints: /cannot check that Deployment web/,
+    restore: 'kubectl config set-context admin --user admin',
+  },
 };
 
 test('kubernetes', async (suite) => {

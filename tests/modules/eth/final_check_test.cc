@@ -109,7 +109,7 @@ TEST_CASE("A payment that the run reverted on purpose stays removed", "[chain]")
   CHECK(balance_of(node, bob) == Bigint(7));
 }
 
-TEST_CASE("A node that is unreachable at the end of a run causes a warning", "[chain]") {
+TEST_CASE("A local node that the run may have stopped causes only a warning", "[chain]") {
   Node node = anvil();
   FaultProxy proxy(node.url());
   ChainProject project(proxy.url(), kFirstKey,
