@@ -10,7 +10,7 @@ add_executable(compile_lua compile_lua.cc)
 target_link_libraries(compile_lua PRIVATE dependency_luajit)
 runbook_warnings(compile_lua)
 runbook_library(runbook_lua HOT
-  SOURCES scheduler.cc calls/file_recorder.cc calls/adapter.cc calls/arguments.cc calls/effect_calls.cc
+  SOURCES scheduler.cc calls/file_recorder.cc calls/adapter.cc calls/arguments.cc calls/effect_calls.cc calls/effect_probes.cc
     calls/secrets/escaped_secrets.cc calls/call_stack.cc calls/stream_options.cc calls/secrets/live_credentials.cc
     calls/live_call.cc calls/secrets/made_secrets.cc calls/outcome.cc calls/secrets/outside.cc calls/passing.cc calls/permissions.cc
     calls/call_inputs.cc calls/primitive.cc calls/live_call_output.cc calls/output_feed.cc
@@ -18,7 +18,7 @@ runbook_library(runbook_lua HOT
     globals/step_globals.cc calls/store_reads.cc calls/file_recorder_checkout.cc
   COLD_SOURCES calls/secrets/plain_fields.cc calls/secrets/plain_hint.cc calls/secrets/secret_fields.cc calls/secrets/secret_numbers.cc calls/unusable.cc
     session_end.cc calls/secrets/kept_fingerprints.cc calls/secrets/kept_secrets.cc calls/recorded_intents.cc
-    calls/live_call_payments.cc
+    calls/live_call_payments.cc calls/secrets/short_secrets.cc
     calls/leases.cc calls/module_probes.cc calls/probed_options.cc calls/relocated_options.cc calls/secrets/resumed_secrets.cc
     calls/planned_calls.cc
     globals/question_globals.cc globals/run_globals.cc globals/note_options.cc globals/setup.cc

@@ -7,18 +7,19 @@
 
 #include "engine/base/id.h"
 #include "engine/base/numbers/hash.h"
+#include "engine/lua/calls/call_token.h"
 #include "engine/lua/calls/child_recipe.h"
 #include "engine/lua/calls/file_recorder.h"
+#include "engine/lua/calls/last_effect.h"
 #include "engine/lua/calls/partial_load.h"
-#include "engine/lua/calls/probed_options.h"
 #include "engine/lua/calls/recorded_intents.h"
-#include "engine/lua/calls/relocated_options.h"
 #include "engine/lua/calls/secrets/kept_secrets.h"
 #include "engine/lua/calls/secrets/live_credentials.h"
 #include "engine/lua/calls/secrets/outside.h"
 #include "engine/lua/calls/secrets/plain_hint.h"
 #include "engine/lua/calls/secrets/resumed_secrets.h"
 #include "engine/lua/calls/secrets/secret_numbers.h"
+#include "engine/lua/calls/secrets/short_secrets.h"
 #include "engine/lua/calls/store_reads.h"
 #include "engine/lua/calls/stream_options.h"
 #include "engine/lua/calls/told_calls.h"
@@ -29,25 +30,6 @@
 #include "engine/step/replay/deployments.h"
 
 namespace runbook::lua {
-namespace {
-
-// In the intent of a call that a test answers.
-constexpr const char* kToken = "call";
-constexpr const char* kProbed = "probed";  // whether its primitive has a probe
-
-/// The intent of a real call may have a field named like kToken, as helm's does.
-std::string token_in(const std::vector<Json>& intents) {
-  const bool has_token =
-      !intents.empty() && intents.front().contains(kToken) && intents.front().contains(kProbed);
-  return has_token ? intents.front().at(kToken).get<std::string>() : std::string();
-}
-
-/// A real call of a Lua module always has a probe, or it would not have begun.
-bool is_probed_in_lua(const std::vector<Json>& intents) {
-  return intents.empty() || intents.front().value(kProbed, true);
-}
-
-}  // namespace
 
 /// A call as the recipe asked for it.
 struct EffectCalls::Asked {
@@ -62,6 +44,8 @@ struct EffectCalls::Asked {
   Source source = Source::world;  ///< of its data, once it has run
   Json with_numbers{};            ///< options with secret numbers, which `options` has as strings
   std::shared_ptr<OutputSource> output{};
+  bool has_outside_effect = false;
+  ShortSecrets short_secrets{};
 };
 
 EffectCalls::EffectCalls(Scheduler& scheduler, Session& session, Host& host, Primitives& primitives,
@@ -91,6 +75,9 @@ Task<Json> EffectCalls::perform(Scope& scope, const Primitive& primitive, Json o
     spec.effect = Effect::read;  // a probe may recover the output of an interrupted command
   }
   secrets_.require_key(scope, primitive.name, options, spec.effect);
+  if (function.returns_configuration && spec.effect == Effect::once) {
+    require_key_for_credentials(session_, scope, primitive, false);
+  }
   const std::string name = spec.effect == Effect::once ? options.value("as", "") : "";
   const Json known = name.empty() ? Json() : options.value("intent", Json::object());
   options.erase("as");
@@ -114,10 +101,14 @@ Task<Json> EffectCalls::perform(Scope& scope, const Primitive& primitive, Json o
   }
   allow_literal_masks(session_, host_, primitive, options);
   Json concealed = session_.dry_run != nullptr ? options : Json();
+  ShortSecrets short_secrets = find_short_secrets(session_.state(), vault, options);
   const auto asked = std::make_shared<Asked>(
       Asked{.scope = scope, .primitive = primitive, .options = vault.reveal(std::move(options))});
   asked->with_numbers = std::move(with_numbers);
   asked->output = caller.output;
+  asked->has_outside_effect = spec.effect != Effect::read && spec.effect != Effect::pure &&
+                              !function.is_local && !primitive.module->is_local;
+  asked->short_secrets = std::move(short_secrets);
   asked->is_named = !name.empty();
   tell_test(*asked, spec.effect, caller.is_real);
   if (asked->is_named && known.contains("identity")) {
@@ -292,6 +283,10 @@ Task<Json> EffectCalls::run(AskedPtr asked, CancelPtr cancel, std::vector<Json> 
   call.set_probed(asked->is_named);
   call.set_output_source(asked->output);
   call.keep_source_in(asked->source);
+  call.set_short_secrets(asked->short_secrets);
+  if (asked->has_outside_effect) {
+    host_.of_session<LastEffect>().primitive = asked->primitive.name;
+  }
   Json result;
   try {
     if (asked->is_answered) {
@@ -306,11 +301,17 @@ Task<Json> EffectCalls::run(AskedPtr asked, CancelPtr cancel, std::vector<Json> 
       result = without_placeholders(session_.vault, std::move(result));
       if (!call.keeps()) {
         quote_secret_numbers(session_.vault, result);
+        asked->short_secrets.conceal_output(result);
       }
       made.ends(session_.vault, result, function.tagged);
     }
-  } catch (const Unusable& unusable) {
+  } catch (Unusable& unusable) {
+    asked->short_secrets.mask_error(unusable);
+    asked->short_secrets.conceal_output(unusable.result);
     co_return unusable_record(unusable);
+  } catch (Error& error) {
+    asked->short_secrets.mask_error(error);
+    throw;
   }
   try {
     secrets_.keep_and_log(call, asked->primitive.name, result);
@@ -320,81 +321,11 @@ Task<Json> EffectCalls::run(AskedPtr asked, CancelPtr cancel, std::vector<Json> 
   if (!call.keeps()) {
     report_replaced_fields(session_, asked->scope.path, result, asked->options);
   }
-  // This precedes the journal, which must get the result of a once call in any case.
-  if (protect_credentials(session_, asked->primitive, result) && call.intents().empty()) {
-    require_key_for_credentials(session_, asked->scope, asked->primitive);
+  if (protect_credentials(session_, asked->primitive, result)) {
+    require_key_for_credentials(session_, asked->scope, asked->primitive, true);
+    secrets_.discard_protected_values();
   }
   co_return function.tagged ? std::move(result) : escape_keys(std::move(result));
-}
-
-Task<std::optional<Outcome>> EffectCalls::probe(const CallState& recorded, CancelPtr cancel) {
-  const Primitive* known = primitives_.find(recorded.primitive);
-  const bool is_named = known == nullptr || known->function->in_lua;
-  const CallState call = with_present_paths(session_.locations, recorded, primitives_);
-  const bool is_probed =
-      is_named ? is_probed_in_lua(call.intents) : known->function->probe != nullptr;
-  if (CallAnswers* answers = host_.answers) {
-    const ToldCall told{.name = call.primitive,
-                        .step = call.step,
-                        .options = call.arguments,
-                        .effect = Effect::read,
-                        .is_probe = true,
-                        .token = token_in(call.intents),
-                        .is_probed = is_probed};
-    if (!told.token.empty()) {
-      if (std::optional<Outcome> outcome = answers->settle(told)) {
-        co_return outcome;
-      }
-    } else if (is_probed) {
-      answers->begins(told);  // made for real: what it started takes its time
-    }
-  }
-  if (!is_probed) {
-    co_return std::nullopt;
-  }
-  if (auto refusal = check_maskable(session_, call, is_named ? nullptr : known->function)) {
-    co_return refusal;
-  }
-  if (is_named) {
-    const bool is_real = host_.answers != nullptr && host_.answers->makes_real(call.primitive);
-    const Evidence evidence = known != nullptr ? known->function->evidence : Evidence::local;
-    co_return co_await probes_.settle(call, evidence, is_real, std::move(cancel));
-  }
-  const Function& function = *known->function;
-  CallSpec::Amend amend_call = [this, begun = call.begun, step = call.step,
-                                attempt = call.attempt](Json intent) {
-    return amend(begun, step, attempt, std::move(intent));
-  };
-  try {
-    const SecretVault& vault = session_.vault;
-    LiveCall live(session_, nullptr, host_, probed_options(vault, function, call.arguments),
-                  std::move(cancel), readable_intents(vault, call.intents), std::move(amend_call));
-    live.begin(*known, net_check(*known), leases_);
-    Task<Outcome> work = function.probe(live);
-    Outcome outcome = co_await with_log(live, std::move(work));
-    outcome.value = function.tagged ? without_placeholders(vault, std::move(outcome.value))
-                                    : stored_from_outside(vault, std::move(outcome.value));
-    outcome.error = stored_from_outside(vault, std::move(outcome.error));
-    if (outcome.kind == Outcome::Kind::done) {
-      record_deployments(session_, call, function.replay, outcome.value);
-    }
-    outcome.evidence = outcome.evidence.value_or(function.evidence);
-    co_return outcome;
-  } catch (const Error& error) {
-    if (error.code != Code::secret_missing) {
-      throw;
-    }
-    co_return Outcome::cannot_tell(error.message);
-  }
-}
-
-// Of a call of an earlier attempt, while it is examined.
-Task<void> EffectCalls::amend(Sequence begun, std::string step, std::uint32_t attempt,
-                              Json intent) {
-  Json recorded = recordable(session_.vault, intent);
-  session_.journal.append(event::CallAmended{.call = begun, .intent = std::move(recorded)}, step,
-                          attempt);
-  co_await session_.journal.durable();
 }
 
 }  // namespace runbook::lua

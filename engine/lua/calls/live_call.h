@@ -10,6 +10,7 @@
 #include "engine/lua/calls/leases.h"
 #include "engine/lua/calls/output_feed.h"
 #include "engine/lua/calls/primitive.h"
+#include "engine/lua/calls/secrets/short_secrets.h"
 #include "engine/module/module.h"
 #include "engine/module/payment_history.h"
 #include "engine/step/calls.h"
@@ -64,6 +65,8 @@ class LiveCall final : public Call, public PaymentHistory {
   void set_output_source(std::shared_ptr<OutputSource> source) {
     output_source_ = std::move(source);
   }
+  /// They are masked in the log.
+  void set_short_secrets(const ShortSecrets& secrets) { short_secrets_ = secrets; }
   /// Logs what was held back. The destructor does not: a call may outlive the session.
   void end_log();
   void announce(const std::string& message) override;
@@ -124,6 +127,7 @@ class LiveCall final : public Call, public PaymentHistory {
   std::shared_ptr<void> running_;        ///< see InputTracker::begin_running_call()
   int earlier_store_reads_ = 0;
   std::vector<std::shared_ptr<Leases::Held>> held_;
+  ShortSecrets short_secrets_;
   Redactor::Stream out_, err_;  ///< secrets may go on from one line to the next
   std::string unwritten_;       ///< lines of `unwritten_stream_` that wait for flush_log()
   Stream unwritten_stream_ = Stream::out;

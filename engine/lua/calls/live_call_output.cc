@@ -31,9 +31,13 @@ CommandOrigin LiveCall::origin() const {
     polled_ = std::make_shared<const LiveCall*>(this);
     session_.loop.spawn(poll_unfinished(session_.loop, polled_, name));
   }
-  return {.call = std::move(name),
-          .log = session_.log_file(*scope_),
-          .is_repeated = attempt.number > 1 || failed > 0};
+  CommandOrigin origin{.call = std::move(name),
+                       .log = session_.log_file(*scope_),
+                       .is_repeated = attempt.number > 1 || failed > 0};
+  if (!short_secrets_.entries.empty()) {  // the reaper cannot mask them
+    origin.log.clear();
+  }
+  return origin;
 }
 
 void LiveCall::log(Stream stream, std::string_view line) {
@@ -82,6 +86,7 @@ void LiveCall::end_log() {
 }
 
 void LiveCall::write_output(Stream stream, std::string masked) {
+  masked = short_secrets_.mask(std::move(masked));
   session_.log_output(*scope_, stream == Stream::out ? "out" : "err", masked);
   (stream == Stream::out ? has_new_out_ : has_new_err_) = true;
   show_output(stream, std::move(masked), false);
@@ -117,7 +122,7 @@ void LiveCall::show_unfinished(Stream stream, const std::string& name) const {
   const std::string_view line = UnfinishedLine::of(name, stream);
   if (has_paused && !line.empty() && unwritten_.empty()) {
     Redactor::Stream copy = stream == Stream::out ? out_ : err_;
-    show_output(stream, copy.write(line), true);
+    show_output(stream, short_secrets_.mask(copy.write(line)), true);
   }
 }
 

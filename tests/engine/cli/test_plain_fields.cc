@@ -145,7 +145,6 @@ end)
   CHECK(project.folder.read("used") == json);
   CHECK(project.folder.read("encoded") == json);
   CHECK_FALSE(project.is_stored("8181818181"));
-  CHECK_THAT(ran.err, ContainsSubstring("the secret field \"otp\" has fewer than 6 characters"));
 }
 
 // The first session records the call as earlier versions did: with the number itself.

@@ -13,6 +13,7 @@
 #include "engine/base/secrets/secret_name.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/records/secret_records.h"
+#include "engine/journal/records/short_secret_record.h"
 #include "engine/lua/calls/live_call.h"
 #include "engine/lua/calls/secrets/kept_fingerprints.h"
 #include "engine/lua/calls/secrets/kept_secrets.h"
@@ -50,10 +51,13 @@ MadeSecrets::~MadeSecrets() {
   }
 }
 
-// Without the team key, only a once call or a handler gets this far, and a resume needs the value.
+// Without the team key, the password of a URL is recorded, because a resume needs it.
 bool MadeSecrets::store_protected(const std::string& name, const std::string& value) {
   const SharedStore* shared = session_.journal.shared_store();
   if (shared != nullptr && shared->keys().empty()) {
+    if (discards_protected_) {
+      return true;
+    }
     if (!std::exchange(has_warned_, true)) {
       session_.warn("unencrypted_credential",
                     "a value that looks like a credential is recorded in the shared store in plain "
@@ -244,10 +248,7 @@ void MadeSecrets::hide_field(const ScalarField& field) {
     require_state_key(session_.journal.shared_store(), "a kept secret");  // before the vault has it
     set(vault.add_made(name, field.text), field.text);
     if (field.text.size() < kShortestSecret && field_suggests_secret(field.name)) {
-      session_.notice(fmt::format(
-          "the secret field \"{}\" has fewer than {} characters, so it cannot be masked if a "
-          "command prints it",
-          field.path, kShortestSecret));
+      session_.journal.append(records::kShortSecret.event(true, name));
     }
   }
   value = vault.placeholder(name);

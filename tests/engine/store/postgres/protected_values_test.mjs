@@ -31,3 +31,25 @@ test('a read of credentials needs the team key, and another checkout resumes wit
   carol.write('r.lua', `${CLUSTER} step('read', function() return k:get 'configmap/app' end)`);
   await carol.exits(0, 'run', 'r.lua');
 });
+
+test('without the team key, no non-idempotent call and no handler records a credential', async (t) => {
+  const db = await startPostgres(t);
+  const alice = sharedProject(t, db, 'shop');
+  const { RUNBOOK_STATE_KEY } = alice.env;
+  delete alice.env.RUNBOOK_STATE_KEY;
+  installKubectl(alice);
+  alice.write('r.lua', `${CLUSTER} step('change', function() return k:run { 'get', 'configmap/app', '-o', 'json', idempotent = false, quiet = true } end)`);
+  const { code, output } = await alice.runbook('run', 'r.lua');
+  assert.notEqual(code, 0, output);
+  assert.match(output, /any credential in the result of kubectl.run must be encrypted/);
+  alice.env.RUNBOOK_STATE_KEY = RUNBOOK_STATE_KEY;
+  await alice.exits(0, 'resume');
+
+  delete alice.env.RUNBOOK_STATE_KEY;
+  alice.write('handler.lua', `${CLUSTER} finally(function()
+    require('fs').write('used', step('read', function() return k:get 'configmap/app' end).data.apiKey)
+  end)`);
+  assert.doesNotMatch(await alice.exits(0, 'run', 'handler.lua'), /warning/);
+  assert.equal(alice.read('used'), DATA.apiKey);
+  assert.doesNotMatch(await db.dump(), CREDENTIALS);
+});
