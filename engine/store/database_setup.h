@@ -25,6 +25,10 @@ struct InitOutcome {
 InitOutcome init_database(const SharedStoreSettings& settings, const std::string& role,
                           const std::vector<std::string>& members);
 
+/// Creates the project if the database is set up, the role may use it, and it has only other
+/// projects. Returns whether it did. A run creates the first project.
+bool add_project(const SharedStoreSettings& settings);
+
 /// The keys that a project has used, and the data that is encrypted with them.
 struct KeyUsage {
   std::vector<std::string> key_ids;

@@ -59,6 +59,11 @@ class Database {
     return (await this.server.client('psql', ['-XqAt', '-v', 'ON_ERROR_STOP=1', this.server.url(role, this.name)], text)).trim();
   }
 
+  /** Repeats what startPostgres() does after `runbook store init`, which restores the real rule. */
+  allowNewProjects() {
+    return this.sql(ALLOW_NEW_PROJECTS);
+  }
+
   async dump() {
     const text = await this.server.client('pg_dump', [this.server.url('postgres', this.name)]);
     return text.replace(/\\+x((?:[0-9a-f]{2})+)/g, (_, hex) => Buffer.from(hex, 'hex').toString());
@@ -119,10 +124,15 @@ class Database {
   }
 }
 
+// Tests that share a server name their projects freely, without a `store init` for each. init_test.mjs tests the real rule.
+const ALLOW_NEW_PROJECTS = `CREATE OR REPLACE FUNCTION runbook.may_create_project(project_name text) RETURNS boolean
+  LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS 'SELECT true'`;
+
 async function initialize(server, database) {
   const env = environment({ RUNBOOK_STATE: server.url('postgres', database), RUNBOOK_PROJECT: 'test', HOME: server.directory });
   const init = start([runbook, 'store', 'init'], { cwd: server.directory, env });
   if ((await init.ended).code !== 0) throw new Error(String(init));
+  await server.client('psql', ['-Xq', '-v', 'ON_ERROR_STOP=1', server.url('postgres', database)], ALLOW_NEW_PROJECTS);
 }
 
 export async function startPostgres(t, { roles = ['alice', 'bob', 'carol'], init = true, ...options } = {}) {

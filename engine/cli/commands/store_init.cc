@@ -144,8 +144,15 @@ int store_init(Context& context) {
   if (!project.shared) {
     refuse_local_store("store init");
   }
+  const std::string created = fmt::format("Created project {}.\n", project.shared->project);
+  // Any member may add a project, but only the owner may set up the schema.
+  if (!arguments.has("role") && members.empty() && add_project(*project.shared)) {
+    context.out.write(created);
+    return 0;
+  }
   const InitOutcome outcome = init_database(*project.shared, role, members);
   context.out.write(init_summary(outcome, role, members) +
+                    (add_project(*project.shared) ? created : "") +
                     (outcome.had_schema ? "" : remaining_setup(project)));
   return 0;
 }

@@ -65,11 +65,13 @@ Finding project_finding(const std::vector<std::string>& projects, const std::str
   if (projects.empty()) {
     return {Is::ok, "project", name + "; the first run creates it", ""};
   }
-  return {
-      Is::remark, "project",
-      fmt::format("the database has no project {}, so the first run would create it. It has: {}",
-                  name, fmt::join(projects, ", ")),
-      "if you mean one of these, correct project: in runbook.yaml, or RUNBOOK_PROJECT"};
+  return with_hint(
+      {Is::remark, "project",
+       fmt::format("the database has no project {}, so a run would be rejected. It has: {}", name,
+                   fmt::join(projects, ", "))},
+      format_sentence("correct project: in runbook.yaml, or RUNBOOK_PROJECT. If the project is "
+                      "new, create it: {}",
+                      CommandLine{"store init"}));
 }
 
 void look_at_replaced_store(const Project& project, std::vector<Finding>& findings) {

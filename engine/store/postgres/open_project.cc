@@ -119,8 +119,12 @@ OpenProject::OpenProject(std::shared_ptr<Connection> connection, SharedStoreSett
       key_ids_.add(key);
     }
   }
-  Result row = connection_->query("SELECT runbook.open_project($1, $2, $3), runbook.caller_roles()",
-                                  settings_.project, mode == OpenMode::create, key_ids_);
+  Result row =
+      connection_->query(mode == OpenMode::create
+                             ? "SELECT runbook.open_project($1, runbook.may_create_project($1), "
+                               "$2), runbook.caller_roles()"
+                             : "SELECT runbook.open_project($1, false, $2), runbook.caller_roles()",
+                         settings_.project, key_ids_);
   row.next();
   id_ = row.integer(0);
   roles_ = row.texts(1);

@@ -190,6 +190,24 @@ InitOutcome init_database(const SharedStoreSettings& settings, const std::string
   return {before.text(0), before.integer(1) != 0, before.integer(2) != 0, migrates};
 }
 
+bool add_project(const SharedStoreSettings& settings) {
+  postgres::Connection connection(settings);
+  const bool is_member =
+      connection
+          .query(
+              "SELECT FROM pg_catalog.pg_proc WHERE pronamespace = to_regnamespace('runbook')"
+              " AND proname = 'may_create_project' AND has_function_privilege(oid, 'EXECUTE')")
+          .next();
+  return is_member && !settings.project.empty() &&
+         connection
+             .query(
+                 "SELECT runbook.open_project($1, true, '{}')"
+                 " WHERE (SELECT max(format) FROM runbook.version) = $2"
+                 " AND (SELECT bool_and(name <> $1) FROM runbook.project)",
+                 settings.project, postgres::kSchemaFormat)
+             .next();
+}
+
 KeyUsage read_key_usage(const SharedStoreSettings& settings) {
   postgres::Connection connection(settings);
   postgres::require_schema(connection);

@@ -8,5 +8,9 @@ export async function useReleasedSchema(db, project) {
   const init = (program) => expectExit(project.start(program, 'store', 'init', '--state', db.url('postgres')), 0);
   await db.sql('DROP SCHEMA runbook CASCADE');
   await init(releasedProgram);
-  return () => init(runbook);
+  return async () => {
+    const migrated = await init(runbook);
+    await db.allowNewProjects();
+    return migrated;
+  };
 }

@@ -10,6 +10,21 @@ RETURNS text[] LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_te
     ORDER BY 1)
 $$;
 
+-- A run creates only the first project of a database, because a mistyped name would hide the
+-- earlier runs. Returns true, or fails. open_project() rejects a name that differs only in case.
+CREATE OR REPLACE FUNCTION runbook.may_create_project(project_name text)
+RETURNS boolean LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  IF EXISTS (SELECT FROM runbook.project p WHERE NOT runbook.is_staging(p))
+      AND NOT EXISTS (SELECT FROM runbook.project WHERE lower(name) = lower(project_name)) THEN
+    PERFORM runbook.fail('5008',
+      format('the database has no project %s; it has: %s', project_name,
+        (SELECT string_agg(name, ', ' ORDER BY name) FROM runbook.project p WHERE NOT runbook.is_staging(p))),
+      'correct project: in runbook.yaml, or RUNBOOK_PROJECT. If the project is new, create it: runbook store init');
+  END IF;
+  RETURN true;
+END $$;
+
 -- Returns the project's ID, or 0 if the project does not exist and is not to be created. The
 -- caller's keys must include one that the project knows; the first key is then known, too, unless
 -- it is retired.

@@ -163,3 +163,19 @@ test('doctor warns of a remote connection without TLS, and of a local store that
   await project.exits(0, 'store', 'move');
   assert.equal((await doctor(project)).local, undefined);
 });
+
+test('a run creates only the first project, and any member creates another with store init', async (t) => {
+  const db = await initialized(t, 'projects');
+  const [shop, typo] = ['shop', 'shpo'].map((name) => sharedProject(t, db, name, 'bob'));
+  for (const project of [shop, typo]) project.write('job.lua', JOB);
+  await shop.run(0, 'job.lua', '-p', 'tag=a');
+  assert.match(await typo.exits(50, 'run', 'job.lua', '-p', 'tag=a'), /RB5008.*no project shpo; it has: shop[^]*runbook store init/);
+  assert.match((await doctor(typo)).project, /no project shpo.*runbook store init/);
+  assert.equal(await db.sql('SELECT name FROM runbook.project'), 'shop');
+  assert.match(await typo.exits(0, 'store', 'init'), /Created project shpo/);
+  await typo.run(0, 'job.lua', '-p', 'tag=a');
+  await shop.run(0, 'job.lua', '-p', 'tag=b');
+
+  assert.match(await sharedProject(t, db, 'third').exits(0, 'store', 'init', '--role', 'projects_team'), /up to date[^]*Created project third/);
+  assert.match(await sharedProject(t, db, 'fourth', 'carol').exits(50, 'store', 'init'), /belongs to role alice/);
+});

@@ -451,6 +451,23 @@ END $$;
 
 ALTER FUNCTION runbook.lock_staging(staging_id bigint) OWNER TO postgres;
 
+CREATE FUNCTION runbook.may_create_project(project_name text) RETURNS boolean
+    LANGUAGE plpgsql SECURITY DEFINER
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+BEGIN
+  IF EXISTS (SELECT FROM runbook.project p WHERE NOT runbook.is_staging(p))
+      AND NOT EXISTS (SELECT FROM runbook.project WHERE lower(name) = lower(project_name)) THEN
+    PERFORM runbook.fail('5008',
+      format('the database has no project %s; it has: %s', project_name,
+        (SELECT string_agg(name, ', ' ORDER BY name) FROM runbook.project p WHERE NOT runbook.is_staging(p))),
+      'correct project: in runbook.yaml, or RUNBOOK_PROJECT. If the project is new, create it: runbook store init');
+  END IF;
+  RETURN true;
+END $$;
+
+ALTER FUNCTION runbook.may_create_project(project_name text) OWNER TO postgres;
+
 CREATE FUNCTION runbook.open_project(project_name text, creates boolean, caller_keys text[]) RETURNS bigint
     LANGUAGE plpgsql SECURITY DEFINER
     SET search_path TO 'pg_catalog', 'pg_temp'
@@ -1429,6 +1446,9 @@ GRANT SELECT ON TABLE runbook.project TO runbook;
 REVOKE ALL ON FUNCTION runbook.is_staging(p runbook.project) FROM PUBLIC;
 
 REVOKE ALL ON FUNCTION runbook.lock_staging(staging_id bigint) FROM PUBLIC;
+
+REVOKE ALL ON FUNCTION runbook.may_create_project(project_name text) FROM PUBLIC;
+GRANT ALL ON FUNCTION runbook.may_create_project(project_name text) TO runbook;
 
 REVOKE ALL ON FUNCTION runbook.open_project(project_name text, creates boolean, caller_keys text[]) FROM PUBLIC;
 GRANT ALL ON FUNCTION runbook.open_project(project_name text, creates boolean, caller_keys text[]) TO runbook;
