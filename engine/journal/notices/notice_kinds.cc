@@ -45,7 +45,6 @@ constexpr auto kRows = std::to_array<NoticeKind>({
 
     // Sessions, recorded
     {"changed_parameter", until_repeated},
-    {"commit_after_approval", until_repeated, kAlways, "changed_commit"},
     {"commit_after_git", until_resolved, kAlways, "changed_commit"},
     {"edited_value", until_resolved},
     {"missing_path", until_repeated},
@@ -57,7 +56,6 @@ constexpr auto kRows = std::to_array<NoticeKind>({
 
     // Findings that a session has passed, by the name of their row in stop_rows.cc
     {"changed_commit", noted},
-    {"missing_edit", until_repeated},
     {"other_state", until_repeated},
     {"unsaved_work", until_repeated},
 

@@ -6,6 +6,8 @@
 #include <iterator>
 #include <map>
 #include <optional>
+#include <set>
+#include <sstream>
 #include <utility>
 
 #include "engine/base/advice_text.h"
@@ -13,7 +15,11 @@
 #include "engine/base/text/shown_text.h"
 #include "engine/files/edits/git_commands.h"
 #include "engine/files/file_state.h"
+#include "engine/files/git/git_refs.h"
+#include "engine/files/git/tracked_files.h"
+#include "engine/io/process/git_query.h"
 #include "engine/journal/locations/working_directories.h"
+#include "engine/journal/records/checkout_records.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/records/session_context.h"
 #include "engine/session/context/git_state.h"
@@ -35,8 +41,51 @@ bool has_changed_checkout(const RunState& state) {
   return !recorded_edits(state, {}).kept.empty() || !left_refs(state, {}).empty();
 }
 
-/// Returns the Git work that the run's own checkout has lost since the last session. A commit that
-/// the run has never had is a fix, which may have amended, rebased or committed that work.
+Sequence git_work_since(const RunState& state) {
+  return records::kGitWorkSince.find(state).value_or(state.starts.back());
+}
+
+std::string last_session_commit(const RunState& state) {
+  return recorded_context(state).value_or(SessionContext()).git.value_or(GitState()).commit;
+}
+
+std::set<std::string> paths_changed_between(const std::filesystem::path& root,
+                                            const std::string& from, const std::string& to) {
+  std::istringstream output(git_output(root, {"diff-tree", "-r", "-z", "--name-only", from, to}));
+  std::set<std::string> paths;
+  for (std::string path; std::getline(output, path, '\0');) {
+    paths.insert(path);
+  }
+  return paths;
+}
+
+/// A commit that the run has never had is a fix, which may have amended or rebased the run's last
+/// commit. It has dropped that commit if one of its files has the earlier content again.
+std::vector<MissingWork> dropped_commit(const std::filesystem::path& root, const LeftRef& own,
+                                        const std::string& head, const std::string& last) {
+  const std::string commit = commit_or_empty(own.id);
+  const std::string base = own.former.empty() ? "" : commit_or_empty(own.former.back());
+  const auto contains = [&root](const std::string& tip, const std::string& part) {
+    return git_succeeds(root, {"merge-base", "--is-ancestor", part, tip});
+  };
+  const auto drops = [&](const std::string& tip) {
+    return !tip.empty() && !contains(tip, commit) &&
+           !std::ranges::includes(paths_changed_between(root, base, tip),
+                                  paths_changed_between(root, base, commit));
+  };
+  // A killed session has recorded only its first commit.
+  if (commit.empty() || base.empty() || !contains(commit, base) || !drops(head) ||
+      (drops(commit_or_empty(last)) && std::ranges::count(own.former, last) == 0)) {
+    return {};
+  }
+  return {{.kind = MissingWork::Kind::ref,
+           .subject = fmt::format("the run's commit {:.12}", commit),
+           .reason = "HEAD has neither it nor all of its changes",
+           .steps = {own.steps.back()},
+           .command = git_command_text(git_work_tree(root), {"merge", "--no-edit", commit})}};
+}
+
+/// Returns the Git work that the run's own checkout has lost.
 std::vector<MissingWork> work_lost_by_reset(const RunState& state, const RunOptions& options,
                                             const SecretVault& vault) {
   std::map<std::string, LeftRef> left = left_refs(state, options.rerun);
@@ -44,19 +93,22 @@ std::vector<MissingWork> work_lost_by_reset(const RunState& state, const RunOpti
     return {};
   }
   const std::string head = read_git_head(options.root).commit;
-  const GitState last = recorded_context(state).value_or(SessionContext()).git.value_or(GitState());
-  if (head.empty() || (head != last.commit && std::ranges::count(left["HEAD"].former, head) == 0)) {
+  const bool has_moved = head != last_session_commit(state);
+  if (head.empty()) {
     return {};
   }
-  std::vector<MissingWork> missing = missing_git_work(options.root, state, options.rerun, vault);
-  const auto is_of_last_session = [&state](const std::string& path) {
+  if (has_moved && std::ranges::count(left["HEAD"].former, head) == 0) {
+    return dropped_commit(options.root, left["HEAD"], head, last_session_commit(state));
+  }
+  const auto is_recent = [&state](const std::string& path) {
     const StepState* step = state.find_step(path);
-    return step != nullptr && step->session == state.sessions;
+    return step != nullptr && step->started >= git_work_since(state);
   };
-  // An operator may have accepted an older loss. Work without a command was replaced by a fix.
+  std::vector<MissingWork> missing = missing_git_work(options.root, state, options.rerun, vault);
+  // Work without a command was replaced by a fix.
   std::erase_if(missing, [&](const MissingWork& work) {
-    return head == last.commit && (!work.needs_decision() || work.command.empty() ||
-                                   std::ranges::none_of(work.steps, is_of_last_session));
+    return !has_moved && (!work.needs_decision() || work.command.empty() ||
+                          std::ranges::none_of(work.steps, is_recent));
   });
   return missing;
 }
@@ -74,13 +126,6 @@ MissingWork deleted_files_work(const std::vector<MissingEdit>& files) {
       .reason = "the run keeps no copy of a file that it has deleted. To write it again, pass " +
                 options_text(rerun_options(steps)),
       .steps = steps};
-}
-
-std::string missing_work_kind(const MissingWork& work) {
-  if (work.kind == MissingWork::Kind::advisory) {
-    return stop_name(StopKind::unsaved_work);
-  }
-  return work.needs_decision() ? stop_name(StopKind::missing_edit) : "missing_path";
 }
 
 }  // namespace
@@ -102,6 +147,11 @@ void OutputCheck::load(SharedStore* shared, bool has_moved) {
   }
   if (options_.force) {
     return;
+  }
+  if (options_.purpose == Purpose::run && !left_refs(state_, {}).empty()) {
+    const bool is_replaced = is_accepted_ || has_moved_ || options_.submission != 0 ||
+                             read_git_head(options_.root).commit != last_session_commit(state_);
+    git_work_since_ = is_replaced ? state_.last : git_work_since(state_);
   }
   const bool uses_files =
       options_.purpose != Purpose::cancel || cancel_needs_recipe(run_.opened, state_);
@@ -275,6 +325,9 @@ void OutputCheck::report(std::vector<Notice>& notices, std::vector<Notice>& warn
 
 void OutputCheck::record() {
   Journal& journal = run_.parts.journal;
+  if (git_work_since_ && git_work_since_ != records::kGitWorkSince.find(state_)) {
+    journal.append(records::kGitWorkSince.event(*git_work_since_));
+  }
   // A cancel never stops, so a later undo in this directory has to compare again.
   const bool may_lack_edits = options_.purpose == Purpose::cancel && has_moved_ &&
                               has_changed_checkout(state_) &&
@@ -290,13 +343,15 @@ void OutputCheck::record() {
   }
   for (const MissingWork& work : found_.missing) {
     if (options_.purpose == Purpose::cancel || work.kind == MissingWork::Kind::other_file ||
-        (is_accepted_ && work.needs_decision())) {
+        work.needs_decision()) {
       continue;
     }
     const std::string subject = plain_text(run_.parts.redactor.redact(work.subject));
-    const records::Warning warning{.kind = missing_work_kind(work),
-                                   .call = {},
-                                   .text = "a later session's checkout lacked " + subject};
+    const bool is_advisory = work.kind == MissingWork::Kind::advisory;
+    const records::Warning warning{
+        .kind = is_advisory ? stop_name(StopKind::unsaved_work) : "missing_path",
+        .call = {},
+        .text = "a later session's checkout lacked " + subject};
     // A step can have several of these warnings, and a --rerun of it removes them.
     journal.append(records::kReplayWarning.event(warning, warning.kind + " " + subject),
                    work.steps.empty() ? "" : work.steps.back());

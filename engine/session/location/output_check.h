@@ -48,6 +48,7 @@ class OutputCheck {
   bool is_compared_ = false;  ///< it has moved, and the session may use its files
   bool may_restore_ = false;
   bool is_accepted_;
+  std::optional<Sequence> git_work_since_;  ///< to record
   EditRestoration edits_;
   std::vector<MissingWork> unrestorable_;  ///< other than the edits in `edits_`
   std::map<std::string, LeftFile> named_;  ///< the files to compare with their hashes

@@ -10,7 +10,6 @@
 
 #include "engine/base/advice_text.h"
 #include "engine/base/error.h"
-#include "engine/base/identity.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/files/edits/git_commands.h"
 #include "engine/files/git/git_refs.h"
@@ -195,14 +194,11 @@ std::optional<event::ValueRecorded> check_run_commit(Store& store, const RunStat
   if (recorded_other_commit(state).value_or(OtherCommit()).requested == here) {
     return std::nullopt;  // `run --continue` has recorded its own warning
   }
-  const bool is_unreviewed = !options.accept_changes && keeps_approval(state, options) &&
-                             state.places.back().host != host_name();
   const records::Warning warning{
       .kind = stop_name(StopKind::changed_commit),
       .call = {},
-      .text =
-          fmt::format("the run was at commit {:.12}, and was resumed at commit {:.12}", left, here),
-      .notice = is_unreviewed ? "commit_after_approval" : ""};
+      .text = fmt::format("the run was at commit {:.12}, and was resumed at commit {:.12}", left,
+                          here)};
   return records::kReplayWarning.event(warning, warning.kind + " " + here);
 }
 

@@ -338,3 +338,29 @@ for (const [write, remove] of [["sh 'echo new >new.txt'", "sh 'rm new.txt'"], ["
     assert.deepEqual(ci.done(), ['new', 'old']);
   });
 }
+
+for (const [name, change, isDropped] of [
+  ["a reset to a colleague's commit", 'git reset -q --hard origin/main', true],
+  ["a rebase onto a colleague's commit", 'git rebase -q origin/main', false],
+  ['an amendment', 'echo x >fix; git add fix; git commit -q --amend -m fix', false],
+]) {
+  test(`${name} ${isDropped ? 'drops' : 'keeps'} the run's commit`, async (t) => {
+    const ci = await create(t, `step('release', function() require('git').commit { message = 'release', files = { 'app.yaml' } } end)
+      step('check', function() sh { 'test -e $OUTSIDE/up', reads = true } end) ${APPLY}`);
+    await ci.clone('echo shop:2 >app.yaml');
+    await ci.here(1, 'run', 'r.lua');
+    await ci.sh(`touch up; cd origin; echo x >notes; ${COMMIT}; cd ../work; git fetch -q; ${change}`);
+    const output = await ci.here(isDropped ? 12 : 0, 'resume');
+    if (isDropped) await type(ci, output, FIRST_ANSWER);
+    assert.deepEqual(ci.done(), ['shop:2']);
+  });
+}
+
+test("the run's own checkout has lost the staged changes of an earlier session", async (t) => {
+  const ci = await gated(t, 'echo 2 >>app.yaml; git add app.yaml', 'git diff --cached --name-only >$DONE');
+  await ci.here(10, 'resume');
+  await ci.here(10, 'resume');
+  await ci.sh('git -C work reset -q');
+  await type(ci, await ci.here(12, ...APPROVE), FIRST_ANSWER);
+  assert.deepEqual(ci.done(), ['app.yaml']);
+});
