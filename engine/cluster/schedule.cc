@@ -75,6 +75,7 @@ std::string schedule_digest(const StateKeys& keys, Json schedule, const Json& pa
                             const Json& flags, const std::string& packed) {
   schedule.erase("root");
   schedule.erase("sources");
+  schedule.erase("parameter_files");
   schedule["parameters"].update(paths.value("relative", Json::object()));
   return to_hex(sha256(keys.digest(dump_json({schedule, flags}) + packed))).substr(0, 16);
 }
@@ -134,6 +135,9 @@ Json record_schedule(const ClusterContext& context, const ClusterLauncher& launc
                 {"lock", draft.lock},
                 {"fresh", draft.is_fresh},
                 {"request", request.to_json()}};
+  if (draft.parameter_files) {
+    schedule["parameter_files"] = draft.parameter_files->value;
+  }
   const FileArchive files = select_files(context, cluster, options, draft.paths);
   const std::string packed = pack_archive(files);
   const Json flags = session_flags(options);

@@ -14,6 +14,7 @@
 #include "engine/cluster/submit.h"
 #include "engine/files/file_archive.h"
 #include "engine/journal/load.h"
+#include "engine/journal/records/parameter_records.h"
 #include "engine/journal/submission.h"
 #include "engine/session/admission.h"
 #include "engine/store/unused_run_id.h"
@@ -22,22 +23,27 @@ namespace runbook {
 namespace {
 
 RunDraft scheduled_draft(Store& store, const Json& schedule, const std::string& once_for) {
-  return {.id = unused_run_id(store),
-          .created = {.recipe = schedule.at("recipe"),
-                      .name = schedule.at("name"),
-                      .root = schedule.at("root"),
-                      .parameters = schedule.at("parameters"),
-                      .sources = schedule.at("sources"),
-                      .secrets = Json::object(),
-                      .user = schedule.at("user"),
-                      .host = schedule.at("host"),
-                      .profile = schedule.at("profile"),
-                      .once_for = once_for,
-                      .item_limit = schedule.at("limit")},
-          .lock = schedule.at("lock"),
-          .is_fresh = schedule.at("fresh"),
-          .is_tick = true,
-          .commands = {ShellLine{"create the schedule with --fresh"}}};
+  RunDraft draft{.id = unused_run_id(store),
+                 .created = {.recipe = schedule.at("recipe"),
+                             .name = schedule.at("name"),
+                             .root = schedule.at("root"),
+                             .parameters = schedule.at("parameters"),
+                             .sources = schedule.at("sources"),
+                             .secrets = Json::object(),
+                             .user = schedule.at("user"),
+                             .host = schedule.at("host"),
+                             .profile = schedule.at("profile"),
+                             .once_for = once_for,
+                             .item_limit = schedule.at("limit")},
+                 .lock = schedule.at("lock"),
+                 .is_fresh = schedule.at("fresh"),
+                 .is_tick = true,
+                 .commands = {ShellLine{"create the schedule with --fresh"}}};
+  if (schedule.contains("parameter_files")) {
+    draft.parameter_files =
+        records::kParameterFiles.event(schedule.at("parameter_files").get<records::FileList>());
+  }
+  return draft;
 }
 
 bool is_run_conflict(const Error& error) {
