@@ -113,7 +113,9 @@ FileArchive load_archive(Store& store, const std::string& blob) {
   if (!encrypted) {
     reject_archive("are missing from the database");
   }
-  const StateKeys& keys = store.shared()->keys();
+  // A dry run reads the blobs through a store in memory, which has no keys.
+  const StateKeys keys =
+      store.shared() != nullptr ? store.shared()->keys() : StateKeys::from_environment();
   const std::optional<std::string> packed = keys.decrypt(*encrypted, kArchiveContext);
   if (!packed) {
     keys.reject(*encrypted, "the archive of the project's files");
