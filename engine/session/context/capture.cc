@@ -25,6 +25,7 @@
 #include "engine/session/context/kubeconfig.h"
 #include "engine/session/context/variables.h"
 #include "engine/session/location/directory_change.h"
+#include "engine/session/location/uncommitted_changes.h"
 #include "engine/session/prepared_run.h"
 #include "engine/session/repeated_command.h"
 #include "engine/session/stops.h"
@@ -289,7 +290,9 @@ Task<void> record_git_at_end(PreparedRun& run, const RunOptions& options, RunPha
   } else {
     const auto limit = stops.stopped() ? kGitTimeLimitAfterStop : kGitTimeLimit;
     const CancelPtr cancel = stops.next_signal();
-    git = co_await inspect_git(run.parts.loop, options.root, limit, cancel);
+    std::vector<std::string> modified;
+    git = co_await inspect_git(run.parts.loop, options.root, limit, cancel, &modified);
+    record_uncommitted_changes(run.parts.journal, options.root, modified);
   }
   if (git.changes || git.commit != first_commit) {
     run.parts.journal.append(git_end_event(run.parts.journal.state(), git));

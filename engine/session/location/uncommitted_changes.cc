@@ -1,24 +1,32 @@
 #include "engine/session/location/uncommitted_changes.h"
 
 #include <fmt/core.h>
+#include <sys/stat.h>
 
 #include <algorithm>
+#include <cstddef>
 #include <filesystem>
 #include <sstream>
 #include <utility>
 
 #include "engine/base/advice_text.h"
+#include "engine/base/ci_variable.h"
 #include "engine/base/error.h"
+#include "engine/base/fs/change_stamp.h"
 #include "engine/base/fs/file.h"
 #include "engine/base/path.h"
+#include "engine/base/secrets/secret.h"
 #include "engine/base/text/shown_text.h"
+#include "engine/base/text/utf8.h"
 #include "engine/base/text/valid_text.h"
 #include "engine/files/edits/git_commands.h"
 #include "engine/files/edits/missing_work.h"
+#include "engine/files/git/checkout.h"
 #include "engine/files/git/tracked_files.h"
 #include "engine/io/process/git_query.h"
 #include "engine/journal/locations/left_files.h"
 #include "engine/journal/locations/working_directories.h"
+#include "engine/journal/records/checkout_records.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/records/session_context.h"
 #include "engine/session/context/git_state.h"
@@ -28,6 +36,11 @@ namespace runbook {
 namespace {
 
 using GitPaths = std::vector<std::string>;
+
+std::string uncommitted_version(const std::filesystem::path& file) {
+  Redactor redactor;  // the file may hold a password, so the fingerprint is a slow one
+  return SecretVault("git", redactor).fingerprint(read_source_version(file));
+}
 
 // The command names the files to keep, because `git stash` rejects the path of a staged deletion.
 std::string stash_command_text(const std::filesystem::path& top, const GitPaths& stashed,
@@ -143,7 +156,15 @@ class UncommittedChanges {
         Json{{"run", options_.run}});
   }
 
-  void reject_differences(const GitPaths& added, const GitPaths& shared) const {
+  void reject_differences(GitPaths added, GitPaths shared) const {
+    const Json versions = recorded_versions();
+    // The context lists only the first few files.
+    std::erase_if(added, [&](const std::string& path) {
+      if (versions.contains(path)) {
+        shared.push_back(path);
+      }
+      return versions.contains(path);
+    });
     if (!added.empty()) {
       stop("without this checkout's", added, stash_command_text(top_, added, shared));
     }
@@ -156,6 +177,25 @@ class UncommittedChanges {
     if (!missing.empty()) {
       stop("and this checkout lacks its", missing, {});
     }
+    GitPaths different;
+    for (const auto& [path, version] : versions.items()) {
+      // Each CI job may write its own token into a tracked file.
+      const bool is_compared = std::ranges::count(shared, path) > 0
+                                   ? !is_ci_variable_set()
+                                   : git_succeeds(top_, {"cat-file", "-e", "HEAD:" + path});
+      if (is_compared && !is_run_file(path) && version != uncommitted_version(top_ / path)) {
+        different.push_back(path);
+      }
+    }
+    if (!different.empty()) {
+      stop("with other", different, {});
+    }
+  }
+
+  Json recorded_versions() const {
+    const Json* record = records::kUncommittedChanges.find(state_);
+    return record != nullptr && record->at("session") == state_.sessions ? record->at("files")
+                                                                         : Json::object();
   }
 
   const RunState& state_;
@@ -182,6 +222,25 @@ std::vector<std::string> check_uncommitted_changes(const RunState& state, const 
            records::kSource.exists(state, name_from_root(options.root, top, path));
   });
   return files;
+}
+
+void record_uncommitted_changes(Journal& journal, const std::filesystem::path& root,
+                                const std::vector<std::string>& modified) {
+  constexpr std::size_t kMostRecorded = 2'000;
+  const RunState& state = journal.state();
+  const std::filesystem::path top = git_work_tree(root);
+  Json files = Json::object();
+  for (const std::string& path : modified) {
+    const struct stat status = link_status(top, path);  // a deleted file counts as unchanged
+    if (change_time(status) / kNanosecondsPerMillisecond < state.session_started_time &&
+        !S_ISDIR(status.st_mode) && is_utf8(path) && files.size() < kMostRecorded) {
+      files[path] = uncommitted_version(top / path);
+    }
+  }
+  if (!files.empty()) {
+    journal.append(
+        records::kUncommittedChanges.event({{"session", state.sessions}, {"files", files}}));
+  }
 }
 
 std::optional<MissingWork> unrecorded_edits(const std::filesystem::path& root,

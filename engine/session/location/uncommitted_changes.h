@@ -8,6 +8,7 @@
 
 #include "engine/base/error.h"
 #include "engine/files/edits/missing_work.h"
+#include "engine/journal/journal.h"
 #include "engine/journal/run_state.h"
 #include "engine/session/run_options.h"
 
@@ -20,6 +21,11 @@ namespace runbook {
 std::vector<std::string> check_uncommitted_changes(const RunState& state, const RunOptions& options,
                                                    std::vector<std::string> run_files,
                                                    bool may_stop);
+
+/// At the end of an unfinished session: records the versions of the `modified` tracked files that
+/// have not changed during it. Those are the operator's, so no other check compares them.
+void record_uncommitted_changes(Journal& journal, const std::filesystem::path& root,
+                                const std::vector<std::string>& modified);
 
 /// Returns the uncommitted changes that the last session has left without recording its edits, if
 /// this checkout has others. `run_files` have their own checks.
