@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/base/advice_text.h"
 #include "engine/base/error.h"
 #include "engine/base/fs/file.h"
 #include "engine/base/fs/installed.h"
@@ -20,6 +21,7 @@
 #include "engine/io/process/git_query.h"
 #include "engine/io/process/process.h"
 #include "engine/journal/load.h"
+#include "engine/journal/locations/left_files.h"
 #include "engine/journal/submission.h"
 #include "engine/lua/lexer.h"
 #include "engine/recipe/configuration.h"
@@ -27,6 +29,7 @@
 #include "engine/recipe/header_reader.h"
 #include "engine/recipe/titles_file.h"
 #include "engine/session/reachable_sources.h"
+#include "engine/session/repeated_command.h"
 #include "engine/store/job_certificate.h"
 #include "engine/store/shared_store.h"
 #include "engine/view/wording.h"
@@ -245,9 +248,22 @@ FileArchive select_files(const ClusterContext& context, const ClusterSettings& c
   FileArchive files = selection.read();
   require_env_files(context, cluster, options, files);
   selection.note_untracked(files);
-  const bool is_update =
-      !options.run.empty() && runs_on_cluster(read_run_state(context.store, options.run));
-  check_missing_inputs(context, cluster, {files, paths, std::move(modules), is_update});
+  const RunState state =
+      options.run.empty() ? RunState() : read_run_state(context.store, options.run);
+  const bool is_update = runs_on_cluster(state);
+  try {
+    check_missing_inputs(context, cluster,
+                         {files, paths, std::move(modules), is_update && options.accept_changes,
+                          is_update ? recorded_files(state) : std::vector<std::string>()});
+  } catch (Error& error) {
+    if (is_update && !options.accept_changes) {
+      const Invocation update = invocation_of(options, options.run)
+                                    .with({option_with_value("--on", cluster.name), {"--update"}});
+      add_answer(error,
+                 {"or continue without it", {repeated_command(update, {{"--accept-changes"}})}});
+    }
+    throw;
+  }
   return files;
 }
 

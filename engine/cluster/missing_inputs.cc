@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "engine/base/error.h"
+#include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/cluster/implicit_files.h"
 #include "engine/store/saved_files.h"
@@ -30,6 +31,13 @@ bool has_path(const FileArchive& files, const fs::path& path) {
          (below != files.end() && below->first.starts_with(directory));
 }
 
+bool reaches_job(const SubmittedInputs& inputs, const fs::path& path) {
+  return has_path(inputs.files, path) ||
+         std::ranges::any_of(inputs.run_files, [&path](const std::string& own) {
+           return is_under(path.string(), own) || is_under(own, path.string());
+         });
+}
+
 /// Returns "PATH (parameter NAME)" for each path that exists here, and that the job would lack.
 std::vector<std::string> missing_parameter_paths(const ClusterContext& context,
                                                  const ClusterSettings& cluster,
@@ -42,14 +50,14 @@ std::vector<std::string> missing_parameter_paths(const ClusterContext& context,
       const fs::path path =
           fs::path(given.is_string() ? given.get<std::string>() : ".").lexically_normal();
       std::error_code unreadable;
-      if (has_path(inputs.files, path) || is_excluded(cluster, path) ||
+      if (reaches_job(inputs, path) || is_excluded(cluster, path) ||
           !fs::exists(context.project.root / path, unreadable)) {
         continue;
       }
       std::string text = fmt::format("{} (parameter {})", one_line(path.string()), name);
-      if (path.is_relative() && !inputs.is_update) {
+      if (path.is_relative() && !inputs.is_accepted) {
         missing.push_back(std::move(text));
-      } else {  // the job may mount it, or an earlier job may have written it
+      } else {  // the job may mount it
         context.warn("missing_job_input",
                      fmt::format("the job does not get {}; to send it, use a relative path that "
                                  "Git tracks or include: lists",
@@ -78,7 +86,7 @@ void warn_of_dangling_links(const ClusterContext& context, const FileArchive& fi
 }
 
 void check_terraform_variables(const ClusterContext& context, const ClusterSettings& cluster,
-                               bool is_update) {
+                               bool is_accepted) {
   std::vector<std::string> names;
   for (char** entry = environ; *entry != nullptr; ++entry) {
     const std::string name(*entry, std::strcspn(*entry, "="));
@@ -94,7 +102,7 @@ void check_terraform_variables(const ClusterContext& context, const ClusterSetti
       fmt::format("the job does not get {} from your environment", fmt::join(names, ", "));
   const std::string remedy =
       fmt::format("set each variable under env: or secrets: in clusters.{}", cluster.name);
-  if (!is_update) {
+  if (!is_accepted) {
     refuse(Code::cluster_files, problem,
            fmt::format("{}\nto run without them: unset {}", remedy, fmt::join(names, " ")));
   }
@@ -106,7 +114,7 @@ bool is_required_by_job(const SubmittedInputs& inputs, const fs::path& path,
   if (path.is_absolute()) {  // the job may mount an absolute path
     return false;
   }
-  if (inputs.modules.contains(file.tool) && !inputs.is_update) {
+  if (inputs.modules.contains(file.tool) && !inputs.is_accepted) {
     return true;
   }
   // The default state is required of every recipe, which may also run terraform as a command.
@@ -123,7 +131,7 @@ void check_implicit_files(const ClusterContext& context, const ClusterSettings& 
   std::vector<std::string> others;
   std::set<std::string> tools;
   for (const auto& [name, file] : find_implicit_files(context.project.root, inputs.files)) {
-    if (has_path(inputs.files, name) || is_excluded(cluster, name)) {
+    if (reaches_job(inputs, name) || is_excluded(cluster, name)) {
       continue;
     }
     if (is_required_by_job(inputs, name, file)) {
@@ -181,7 +189,7 @@ void check_missing_inputs(const ClusterContext& context, const ClusterSettings& 
   }
   warn_of_dangling_links(context, inputs.files);
   if (inputs.modules.contains("terraform")) {
-    check_terraform_variables(context, cluster, inputs.is_update);
+    check_terraform_variables(context, cluster, inputs.is_accepted);
   }
   check_implicit_files(context, cluster, inputs);
 }

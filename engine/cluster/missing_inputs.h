@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "engine/base/json.h"
 #include "engine/cluster/cluster_context.h"
@@ -19,7 +20,8 @@ struct SubmittedInputs {
   const FileArchive& files;
   const Json& paths;                ///< Inputs::paths
   std::set<std::string> modules{};  ///< those that the recipe requires
-  bool is_update = false;           ///< the run is already on a cluster
+  bool is_accepted = false;         ///< by --accept-changes, for a run that is already on a cluster
+  std::vector<std::string> run_files{};  ///< those that earlier jobs have written
 };
 
 /// Prints warnings. Throws Error(cluster_files) if the job would lack the file of a parameter, or

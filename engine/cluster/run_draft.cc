@@ -285,11 +285,21 @@ Json typed_parameters(const ClusterContext& context, const ClusterSettings& clus
   return checked.values;
 }
 
-Json resolved_parameters(const ClusterContext& context, const ClusterSettings& cluster,
-                         const RunOptions& options, const RunState& state) {
-  Header header =
-      read_recipe_file(options.root, options.recipe, context.modules).header.value_or(Header());
-  const std::unique_ptr<AddedVariables> variables = load_env_files(header, options.root);
+std::optional<Json> resolved_parameters(const ClusterContext& context,
+                                        const ClusterSettings& cluster, const RunOptions& options,
+                                        const RunState& state, bool updates_files) {
+  Header header;
+  std::unique_ptr<AddedVariables> variables;
+  try {
+    require_state_key(context.store.shared(), "a parameter's value");
+    header =
+        read_recipe_file(options.root, options.recipe, context.modules).header.value_or(Header());
+    variables = load_env_files(header, options.root);
+  } catch (const Error& error) {  // a job that uses the recorded files needs none of these
+    context.print("note: your -P files and variables are not compared with the run's parameters: " +
+                  one_line(error.message));
+    return std::nullopt;
+  }
   std::erase_if(header.parameters, [&options](const Parameter& parameter) {
     return parameter.type == ParameterType::secret ||
            (options.profile != nullptr && options.profile->secrets.contains(parameter.name));
@@ -303,8 +313,12 @@ Json resolved_parameters(const ClusterContext& context, const ClusterSettings& c
     }
   }
   Redactor redactor;
-  Json values = values_for_job(header, options, state, SecretVault(options.run, redactor),
-                               {option_with_value("--on", cluster.name), {"--update"}});
+  CommandLine::Options placement{option_with_value("--on", cluster.name)};
+  if (updates_files) {
+    placement.push_back({"--update"});
+  }
+  Json values =
+      values_for_job(header, options, state, SecretVault(options.run, redactor), placement);
   for (const std::string& name : set_by_cluster) {
     if (values.contains(name) && values.at(name).at("value").is_null()) {
       values.erase(name);

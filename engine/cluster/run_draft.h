@@ -39,8 +39,10 @@ RunDraft draft_run(const ClusterContext& context, const ClusterSettings& cluster
 Json typed_parameters(const ClusterContext& context, const ClusterSettings& cluster,
                       const RunOptions& options, bool updates_files);
 
-/// Returns values_for_job() for a resume that records the files again.
-Json resolved_parameters(const ClusterContext& context, const ClusterSettings& cluster,
-                         const RunOptions& options, const RunState& state);
+/// Returns values_for_job() for a resume, or nothing after a note if this machine lacks the key or
+/// a readable recipe.
+std::optional<Json> resolved_parameters(const ClusterContext& context,
+                                        const ClusterSettings& cluster, const RunOptions& options,
+                                        const RunState& state, bool updates_files);
 
 }  // namespace runbook

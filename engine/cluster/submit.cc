@@ -28,6 +28,7 @@
 #include "engine/session/location/working_directory.h"
 #include "engine/session/opened_run.h"
 #include "engine/session/parameter_sources.h"
+#include "engine/session/recorded_files.h"
 #include "engine/session/repeated_command.h"
 #include "engine/session/run_rewind.h"
 #include "engine/session/session_record.h"
@@ -255,10 +256,14 @@ FollowedRun submit_again(const ClusterContext& context, const ClusterLauncher& l
   std::vector<Payload> events;
   if (kind == Resubmission::update || !runs_on_cluster(state)) {
     events = record_files_again(context, launcher.settings(), options, state, request);
-    if (resolves_parameters_again(options)) {
-      request.values =
-          encrypt_flags(*context.store.shared(),
-                        resolved_parameters(context, launcher.settings(), options, state));
+  }
+  if (kind != Resubmission::after_input && resolves_parameters_again(options)) {
+    if (const auto values = resolved_parameters(context, launcher.settings(), options, state,
+                                                kind == Resubmission::update)) {
+      request.values = encrypt_flags(*context.store.shared(), *values);
+    }
+    if (!options.parameter_files.empty()) {
+      events.emplace_back(parameter_files_event(options, state));
     }
   }
   const Submission next =

@@ -9,6 +9,7 @@
 #include "engine/base/advice_text.h"
 #include "engine/base/secrets/secret_forms.h"
 #include "engine/base/text/shown_text.h"
+#include "engine/base/text/valid_text.h"
 #include "engine/io/process/added_variables.h"
 #include "engine/journal/submission.h"
 #include "engine/lua/calls/secrets/resumed_secrets.h"
@@ -163,8 +164,11 @@ Inputs resolved_inputs(const Header& header, const RunOptions& options,
   take_as_first_read(checked, declared, given, recorded, options.base(), vault);
   Inputs inputs = conceal(checked, declared, vault);
   for (const auto& [name, submitted] : options.submitted_values.items()) {
-    if (string_field(inputs.sources, name.c_str()) == "default" &&
-        kept_sources.value(name, Json()) == submitted.at("source")) {
+    const std::string& source = string_field(inputs.sources, name.c_str());
+    // A job receives the values of -P in a temporary file.
+    const bool is_typed = !given.files.empty() && source == "file " + given.files.back().name();
+    if (is_typed ||
+        (source == "default" && kept_sources.value(name, Json()) == submitted.at("source"))) {
       inputs.sources[name] = submitted.at("source");
     }
   }
@@ -281,6 +285,11 @@ Json values_for_job(const Header& header, const RunOptions& options, const RunSt
                     const SecretVault& vault, const CommandLine::Options& placement) {
   RecordedParameters recorded{.sources = recorded_sources(state, options),
                               .files = recorded_parameter_files(state, header, options, vault)};
+  for (const GivenFile& file : options.parameter_files) {
+    if (file.is_repeatable()) {
+      recorded.files.push_back({valid_text(file.name()), file, "", false});
+    }
+  }
   for (const auto& entry : recorded.sources.items()) {
     recorded.values[entry.key()] = nullptr;  // so a value that stays is left to the job
     recorded.overriding.insert(entry.key());

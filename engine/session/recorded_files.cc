@@ -122,6 +122,12 @@ event::ValueRecorded parameter_files_event(const RunOptions& options) {
   return kParameterFiles.event(files);
 }
 
+event::ValueRecorded parameter_files_event(const RunOptions& options, const RunState& state) {
+  FileList files = kParameterFiles.find(state).value_or(FileList());
+  add_typed_files(files, options);
+  return kParameterFiles.event(files);
+}
+
 void record_parameter_files(Journal& journal, const std::vector<RecordedFile>& earlier,
                             const RunOptions& options) {
   FileList files;

@@ -28,6 +28,8 @@ Json recorded_sources(const RunState& state, const RunOptions& options);
 
 /// Returns the record of the files of a new run that is submitted to a cluster.
 event::ValueRecorded parameter_files_event(const RunOptions& options);
+/// Returns the record that adds the files of a later submission.
+event::ValueRecorded parameter_files_event(const RunOptions& options, const RunState& state);
 /// Adds this session's files to those of the earlier ones. A cluster job's own file is temporary.
 void record_parameter_files(Journal& journal, const std::vector<RecordedFile>& earlier,
                             const RunOptions& options);

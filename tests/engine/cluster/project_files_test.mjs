@@ -111,13 +111,15 @@ describe('project files on a cluster', () => {
     await alice.submit();
   });
 
-  test('a run on a cluster is submitted again despite a new ignored file, but a local run does not move there', async (t) => {
+  test('an update or a move to the cluster stops for a new ignored input, and a plain resume does not', async (t) => {
     const { alice, run, resume } = await submitted(t, `${TERRAFORM} gate 'go'`, { files: { 'main.tf': '' } });
     alice.write('terraform.tfvars', 'size = 1');
     assert.doesNotMatch((await resume()).output, /tfvars/);
     Object.assign(alice.env, { TF_VAR_size: 'private', TF_VAR_zone: 'a' });
     configure(alice, { env: { TF_VAR_zone: 'a' } });
-    const { output } = await resume('--update');
+    const rejected = await expectExit(alice.runbook('resume', run, '--update', '--detach'), 2, /RB3702.*TF_VAR_size/);
+    const [, flags] = /runbook resume \S+ (.*--accept-changes.*)/.exec(rejected.output);
+    const { output } = await resume(...flags.split(' ').filter((flag) => flag !== '--detach'));
     assert.match(output, /warning: .*TF_VAR_size.*warning: the job does not get terraform\.tfvars/s);
     assert.doesNotMatch(output, /private|get [^\n]*TF_VAR_zone/);
     await expectExit(alice.runbook('resume', run, '--here'), 10);
