@@ -749,7 +749,7 @@ G.recipe = host.recipe
 --- @param verify? fun(recorded: any, ended_calls: table[]): boolean|string|table replaces the default comparison
 --- @param final? fun(recorded: any, ended_calls: table[]): boolean|string|table like `verify`, but called before the
 ---   run ends successfully and before `finally` functions run. Returning { warning = message } shows the warning and
----   accepts the target
+---   accepts the target. Returning { unknown = message } stops the run, so that a resume repeats the check
 G.target = host.target
 
 --- Constructors for the value that a step's probe returns.
