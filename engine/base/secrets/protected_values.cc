@@ -20,6 +20,7 @@ namespace {
 constexpr std::string_view kProtectedTag = " (protected ";
 constexpr std::string_view kPlaceholderStart = "rbsecret-";
 constexpr std::string_view kLoginField = "URL password of ";  // and the user name
+constexpr const char* kLoginForm = "URL login";  // the field of its whole text and its encodings
 constexpr std::size_t kLongestSearched = 1024;
 
 /// Returns whether the value is unlikely to occur by chance, unlike "postgres" or "8080".
@@ -64,6 +65,10 @@ bool is_protected_name(std::string_view name) {
   return name.find(kProtectedTag) != std::string_view::npos;
 }
 
+bool is_login_name(std::string_view name) {
+  return name.starts_with(kLoginField) || name.substr(0, name.rfind(kProtectedTag)) == kLoginForm;
+}
+
 ProtectedValues::ProtectedValues(SecretVault& vault,
                                  const std::map<std::string, std::string>& stored)
     : vault_(vault) {
@@ -76,7 +81,7 @@ ProtectedValues::ProtectedValues(SecretVault& vault,
       const Login login{{field.substr(kLoginField.size()), value}, vault_.declare(name)};
       values_[login.placeholder] = value;
       logins_.emplace(login.parts.text(), login);
-      add("URL", login.parts.text());
+      add(kLoginForm, login.parts.text());
     } else {
       add(field, value);
       declare(name, value);
@@ -172,7 +177,7 @@ void ProtectedValues::add_logins(Json input) {
     const std::string text = login.text();
     if (mask_login && is_utf8(text) && !vault_.is_masked_in(login.password) &&
         logins_.emplace(text, Login{login}).second) {
-      add("URL", text);  // finds its encodings
+      add(kLoginForm, text);  // finds its encodings
       mask_login(text);
     }
   }

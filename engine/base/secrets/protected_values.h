@@ -21,6 +21,8 @@ namespace runbook {
 
 /// Returns whether an entry of a run's secret file is a protected value, and not a secret.
 bool is_protected_name(std::string_view name);
+/// Returns whether such an entry belongs to the password of a URL among the run's inputs.
+bool is_login_name(std::string_view name);
 
 class ProtectedValues {
  public:

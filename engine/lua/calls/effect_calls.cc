@@ -75,9 +75,6 @@ Task<Json> EffectCalls::perform(Scope& scope, const Primitive& primitive, Json o
     spec.effect = Effect::read;  // a probe may recover the output of an interrupted command
   }
   secrets_.require_key(scope, primitive.name, options, spec.effect);
-  if (function.returns_configuration && spec.effect == Effect::once) {
-    require_key_for_credentials(session_, scope, primitive, false);
-  }
   const std::string name = spec.effect == Effect::once ? options.value("as", "") : "";
   const Json known = name.empty() ? Json() : options.value("intent", Json::object());
   options.erase("as");
@@ -322,7 +319,9 @@ Task<Json> EffectCalls::run(AskedPtr asked, CancelPtr cancel, std::vector<Json> 
     report_replaced_fields(session_, asked->scope.path, result, asked->options);
   }
   if (protect_credentials(session_, asked->primitive, result)) {
-    require_key_for_credentials(session_, asked->scope, asked->primitive, true);
+    if (call.intents().empty()) {  // the journal must get the result of a once call in any case
+      require_key_for_credentials(session_, asked->scope, asked->primitive);
+    }
     secrets_.discard_protected_values();
   }
   co_return function.tagged ? std::move(result) : escape_keys(std::move(result));

@@ -43,12 +43,11 @@ bool protect_credentials(Session& session, const Primitive& primitive, const Jso
 }
 
 void require_key_for_credentials(const Session& session, const Scope& scope,
-                                 const Primitive& primitive, bool is_certain) {
+                                 const Primitive& primitive) {
   if (session.dry_run == nullptr && !session.settings.replay_only && !session.state().cancel &&
       !is_ending(scope.path)) {
-    require_state_key(
-        session.journal.shared_store(),
-        fmt::format("{} credential in the result of {}", is_certain ? "a" : "any", primitive.name));
+    require_state_key(session.journal.shared_store(),
+                      fmt::format("a credential in the result of {}", primitive.name));
   }
 }
 

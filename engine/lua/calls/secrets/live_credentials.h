@@ -13,10 +13,9 @@ namespace runbook::lua {
 /// whether it has any.
 bool protect_credentials(Session& session, const Primitive& primitive, const Json& result);
 /// Throws Error(state_key_missing) if a shared store could only record such credentials in plain
-/// text. The handlers that end a run are exempt, because its key may be lost. `is_certain` is false
-/// before a once call, whose result cannot be rejected afterwards.
+/// text. The handlers that end a run are exempt, because its key may be lost.
 void require_key_for_credentials(const Session& session, const Scope& scope,
-                                 const Primitive& primitive, bool is_certain);
+                                 const Primitive& primitive);
 
 /// Calls protect_credentials() for a result that the recipe receives, and notes whether it has a
 /// mask from anywhere but a committed file.

@@ -55,7 +55,7 @@ MadeSecrets::~MadeSecrets() {
 bool MadeSecrets::store_protected(const std::string& name, const std::string& value) {
   const SharedStore* shared = session_.journal.shared_store();
   if (shared != nullptr && shared->keys().empty()) {
-    if (discards_protected_) {
+    if (discards_protected_ && !is_login_name(name)) {
       return true;
     }
     if (!std::exchange(has_warned_, true)) {

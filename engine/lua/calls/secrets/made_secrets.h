@@ -36,7 +36,7 @@ class MadeSecrets {
   /// Error(state_key_missing) in a shared store without a key.
   void keep(const std::string& name, const std::string& value);
   /// In a shared store without a key, protected values now last only for this session, instead of
-  /// being recorded in plain text. REQUIRES: the session only runs handlers from now on.
+  /// being recorded in plain text. The passwords of URLs are still recorded.
   void discard_protected_values() { discards_protected_ = true; }
   /// Removes these entries from the file. The vault keeps them.
   void erase(const std::vector<std::string>& names) { file_.erase(names); }

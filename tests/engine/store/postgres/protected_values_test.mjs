@@ -35,17 +35,21 @@ test('a read of credentials needs the team key, and another checkout resumes wit
 test('without the team key, no non-idempotent call and no handler records a credential', async (t) => {
   const db = await startPostgres(t);
   const alice = sharedProject(t, db, 'shop');
-  const { RUNBOOK_STATE_KEY } = alice.env;
   delete alice.env.RUNBOOK_STATE_KEY;
   installKubectl(alice);
-  alice.write('r.lua', `${CLUSTER} step('change', function() return k:run { 'get', 'configmap/app', '-o', 'json', idempotent = false, quiet = true } end)`);
-  const { code, output } = await alice.runbook('run', 'r.lua');
+  alice.write('r.lua', `${CLUSTER}
+    local text = step('change', function() return k:run { 'get', 'configmap/app', '-o', 'json', idempotent = false, quiet = true }.stdout end)
+    step('use', function() require('fs').write('copy', text) require('fs').read 'ready' end)`);
+  assert.match(await alice.exits(1, 'run', 'r.lua'), /FAIL +use/);
+  const copy = alice.read('copy');
+  assert.ok(copy.includes(DATA.apiKey), copy);
+  alice.write('ready', '');
+  const { code, output } = await alice.runbook('resume');
   assert.notEqual(code, 0, output);
-  assert.match(output, /any credential in the result of kubectl.run must be encrypted/);
-  alice.env.RUNBOOK_STATE_KEY = RUNBOOK_STATE_KEY;
-  await alice.exits(0, 'resume');
+  assert.equal(alice.read('copy'), copy);
+  console.log(output);
+  await alice.exits(0, 'resume', '--rerun', 'change');
 
-  delete alice.env.RUNBOOK_STATE_KEY;
   alice.write('handler.lua', `${CLUSTER} finally(function()
     require('fs').write('used', step('read', function() return k:get 'configmap/app' end).data.apiKey)
   end)`);
