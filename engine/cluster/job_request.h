@@ -28,7 +28,7 @@ struct JobRequest {
   Json git = Json::value_t::null;       ///< the GitState of the archived files, if recorded
   Json checkout = Json::value_t::null;  ///< working_directory_ids() of their submitter, likewise
   std::string until{};   ///< also among the flags; a later resume inherits it without the team key
-  std::string values{};  ///< encrypt_flags() of values_for_job(); renewed with the files
+  std::string values{};  ///< encrypt_flags() of values_for_job(); renewed by each resume
 
   static std::string program_version();
   static JobRequest from_json(const Json& request);

@@ -77,10 +77,11 @@ Task<void> check_finished_work(PreparedRun& run) {
     co_return;
   }
   std::vector<OutdatedWork> findings;
-  // A target that need not answer has the deployments that were made through its handle.
+  // A target that need not answer may have the deployments, unless it is a chain or a Safe, which
+  // have a final check instead.
   const bool is_excused =
       std::ranges::any_of(run.globals.targets, [&run](const lua::Target& target) {
-        return lua::is_excused_target(run.globals, target.name);
+        return !target.final_check && lua::is_excused_target(run.globals, target.name);
       });
   co_await find_reverted_deployments(run.parts, is_excused, findings);
   co_await run.edits.compare();

@@ -28,7 +28,14 @@ namespace {
       .with_effect(EffectDone::none);
 }
 
-Task<void> compare_env_files(EnvFileWatch& watch, std::string loaded,
+void record_env_content(Session& session, const std::string& content) {
+  if (const std::string present = session.vault.fingerprint(content);
+      records::kEnvFiles.find(session.state()) != present) {
+    session.journal.append(records::kEnvFiles.event(present));
+  }
+}
+
+Task<void> compare_env_files(Session& session, EnvFileWatch& watch, std::string loaded,
                              decltype(Session::before_attempt) next, std::string path, Kind kind,
                              CancelPtr cancel) {
   if (next) {  // it may ask the operator
@@ -38,6 +45,9 @@ Task<void> compare_env_files(EnvFileWatch& watch, std::string loaded,
     watch.has_changed = true;
     throw SessionStop(RunPhase::interrupted,
                       Error(Code::run_stopped, "the recipe's env_file has changed"));
+  }
+  if (!is_ending(path) && !std::exchange(watch.is_recorded, true)) {  // the session may be killed
+    record_env_content(session, loaded);
   }
 }
 
@@ -87,16 +97,12 @@ std::string env_files_content() {
 
 void record_env_files(EngineParts& parts) {
   const RunState& state = parts.journal.state();
-  const std::optional<std::string> recorded = records::kEnvFiles.find(state);
   if (parts.purpose != Purpose::run || added_variable_files().empty() ||
-      (recorded && last_step_event(state) < state.starts.back())) {
+      (records::kEnvFiles.exists(state) && last_step_event(state) < state.starts.back())) {
     return;
   }
   parts.session.inputs.record_env_file_names();
-  if (const std::string present = parts.vault.fingerprint(env_files_content());
-      recorded != present) {
-    parts.journal.append(records::kEnvFiles.event(present));
-  }
+  record_env_content(parts.session, env_files_content());
 }
 
 void warn_of_overridden_variables(const OpenedRun& run, RunReporter& reporter) {
@@ -113,10 +119,10 @@ void watch_env_files(Session& session, EnvFileWatch& watch) {
   if (added_variable_files().empty()) {
     return;
   }
-  session.before_attempt = [&watch, loaded = env_files_content(),
+  session.before_attempt = [&session, &watch, loaded = env_files_content(),
                             next = std::move(session.before_attempt)](const std::string& path,
                                                                       Kind kind, CancelPtr cancel) {
-    return compare_env_files(watch, loaded, next, path, kind, std::move(cancel));
+    return compare_env_files(session, watch, loaded, next, path, kind, std::move(cancel));
   };
 }
 

@@ -28,6 +28,7 @@ void warn_of_overridden_variables(const OpenedRun& run, RunReporter& reporter);
 
 struct EnvFileWatch {
   bool has_waited = false;   ///< set it when the session waits for an operator
+  bool is_recorded = false;  ///< the journal has the fingerprint of what the session has loaded
   bool has_changed = false;  ///< the session has been ended, and a new one must load the files
 };
 

@@ -136,7 +136,9 @@ Choice choose_how_to_start(Context& context, const Project& project, Notifier& n
                            !(refusal && refusal->code == Code::secret_changed);
   const Choice choice = ask_what_to_do(context, facts, state, resumed, refusal, can_restart);
   resumed.seen = state.last;
-  require_head(store, unfinished.id, resumed.seen);
+  if (choice != Choice::fresh || facts.driver == 0) {  // an executing run was shown as such
+    require_head(store, unfinished.id, resumed.seen);
+  }
   if (choice != Choice::resume) {
     options.beside_others = choice == Choice::fresh;
     return choice;

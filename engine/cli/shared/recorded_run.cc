@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <memory>
 #include <optional>
 #include <utility>
 #include <variant>
@@ -18,6 +19,7 @@
 #include "engine/journal/load.h"
 #include "engine/journal/undo_order.h"
 #include "engine/operator/typed_secrets.h"
+#include "engine/recipe/env_variables.h"
 #include "engine/recipe/header_reader.h"
 #include "engine/session/allowed_changes.h"
 #include "engine/session/inputs.h"
@@ -66,6 +68,8 @@ std::optional<Error> refusal_of_resume(Context& context, const Project& project,
   }
   Header header =
       read_recipe_file(resumed.root, resumed.recipe, context.modules).header.value_or(Header());
+  const std::unique_ptr<AddedVariables> variables =
+      load_env_files(header, resumed.base(), MissingEnvFile::skipped);
   allow_changes(header, state, resumed);
   if (store.shared() != nullptr && has_url_secrets(state)) {
     store.shared()->fetch_files(resumed.run);

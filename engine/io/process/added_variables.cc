@@ -17,6 +17,7 @@ struct VariableRegistry {
   std::mutex mutex;
   VariableValues values;
   std::vector<std::string> files;
+  VariableValues file_values;
   // Another thread may be reading an earlier `environ`, so these only grow.
   std::deque<std::string> entries;
   std::deque<std::vector<char*>> environments;
@@ -63,6 +64,7 @@ AddedVariables::AddedVariables(std::vector<std::string> files, const VariableVal
   VariableRegistry& registry = variable_registry();
   const std::lock_guard lock(registry.mutex);
   outer_files_ = std::exchange(registry.files, std::move(files));
+  outer_file_values_ = std::exchange(registry.file_values, values);
   std::vector<char*> entries = environment_without({});
   for (const std::string& name : names_) {
     registry.values[name] = values.at(name);
@@ -77,6 +79,7 @@ AddedVariables::~AddedVariables() {
   VariableRegistry& registry = variable_registry();
   const std::lock_guard lock(registry.mutex);
   registry.files = std::move(outer_files_);
+  registry.file_values = std::move(outer_file_values_);
   for (const std::string& name : names_) {
     registry.values.erase(name);
   }
@@ -98,6 +101,13 @@ VariableValues added_variables() {
 std::vector<std::string> added_variable_files() {
   const std::lock_guard lock(variable_registry().mutex);
   return variable_registry().files;
+}
+
+const char* find_file_variable(const std::string& name) {
+  VariableRegistry& registry = variable_registry();
+  const std::lock_guard lock(registry.mutex);
+  const auto found = registry.file_values.find(name);
+  return found == registry.file_values.end() ? nullptr : found->second.c_str();
 }
 
 bool is_left_to_env_files(const std::string& name) {

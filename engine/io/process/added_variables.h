@@ -24,6 +24,7 @@ class AddedVariables {
 
  private:
   std::vector<std::string> names_, overridden_, outer_files_;
+  VariableValues outer_file_values_;
 };
 
 /// Like getenv(), but finds every added variable. Use it for a name that a user has chosen.
@@ -32,6 +33,8 @@ const char* find_variable(const std::string& name);
 VariableValues added_variables();
 /// Returns the files from which they were read.
 std::vector<std::string> added_variable_files();
+/// Returns the value that those files give a variable, even if it is overridden; null without one.
+const char* find_file_variable(const std::string& name);
 /// Returns whether there are such files, and runbook was started without this variable.
 bool is_left_to_env_files(const std::string& name);
 

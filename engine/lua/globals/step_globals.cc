@@ -22,16 +22,6 @@
 namespace runbook::lua {
 namespace {
 
-/// An item that an earlier version has recorded with a password keeps its name.
-std::string item_segment(Globals& globals, const std::string& loop, const std::string& key) {
-  const std::string masked = masked_item_key(key);
-  const bool is_recorded =
-      masked != key &&
-      globals.session.state().find_step(
-          join_path(join_path(globals.scheduler.scope().path, loop), escape_key(key))) != nullptr;
-  return key_segment(is_recorded ? key : masked);
-}
-
 /// What each and parallel have beside the options of a step.
 const std::vector<std::string_view> kFanOutOptions{"key",          "jobs",  "keep_going", "batches",
                                                    "max_failures", "check", "limit",      "canary"};
@@ -213,7 +203,9 @@ int global_fan_out(Globals& globals, lua_State* L) {
     FanOutItem& item = items.emplace_back();
     item.step = pattern;
     item.step.kind = Kind::item;
-    item.step.segment = item_segment(globals, fan.segment, keys.back());
+    item.step.segment = key_segment(
+        masked_item_key(globals.session.state(),
+                        join_path(globals.scheduler.scope().path, fan.segment), keys.back()));
     if (old.is_array()) {
       item.step.options.renamed_from = old[static_cast<std::size_t>(index) - 1].get<std::string>();
     }

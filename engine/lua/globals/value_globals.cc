@@ -17,6 +17,7 @@
 #include "engine/base/text/valid_text.h"
 #include "engine/base/tick_key.h"
 #include "engine/io/process/added_variables.h"
+#include "engine/journal/records/env_file_records.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/lua/calls/call_inputs.h"
 #include "engine/lua/calls/secrets/resumed_secrets.h"
@@ -123,22 +124,25 @@ int global_env(Globals& globals, lua_State* L) {
   };
   // A value from an env file is not recorded, so that it follows a correction like the commands do.
   const bool follows_files =
-      is_left_to_env_files(*name) &&
+      follows_env_files(session.state(), *name) &&
       records::results_of("env").find(session.state(), scope.path, "=" + *name) == nullptr;
+  const bool is_recording = scope.mode != Mode::look && !session.settings.replay_only;
   const auto read = [&]() -> Json {
-    const char* text = find_variable(*name);
+    const char* text = follows_files ? find_file_variable(*name) : find_variable(*name);
     refuse_secret_variable(*name, text, globals.hooks.root);
     if (text == nullptr && fallback.is_null()) {
       refuse(Code::environment_unset, fmt::format("the environment variable {} is not set", *name));
     }
-    if (scope.mode != Mode::look && !session.settings.replay_only && !follows_files &&
-        has_used_default() != (text == nullptr)) {
+    if (is_recording && !follows_files && has_used_default() != (text == nullptr)) {
       session.journal.append(records::kEnvDefault.event(text == nullptr, "=" + *name), scope.path);
     }
     return text == nullptr ? fallback : Json(session.vault.conceal(std::string_view(text)));
   };
   if (follows_files) {
     track_env_files(L, session, scope);
+    if (is_recording && !records::kEnvFromFiles.exists(session.state(), *name)) {
+      session.journal.append(records::kEnvFromFiles.event(true, *name));
+    }
   }
   Json value = follows_files ? read() : recorded_value(session, scope, "env", *name, read);
   // A default is a constant of the recipe, so it follows an edit.

@@ -6,6 +6,7 @@
 #include <lua.hpp>
 
 #include "engine/io/process/added_variables.h"
+#include "engine/journal/records/env_file_records.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/lua/values.h"
 #include "engine/step/session.h"
@@ -21,10 +22,10 @@ inline int push_evaluated_value(lua_State* L, const Session& session, const std:
     lua_pushboolean(L, records::kEnvDefault.find(state, scope, key).value_or(false) ? 1 : 0);
     return 2;
   }
-  if (function != "env" || !is_left_to_env_files(key.substr(1))) {
+  if (function != "env" || !follows_env_files(state, key.substr(1))) {
     return 0;
   }
-  const char* text = find_variable(key.substr(1));
+  const char* text = find_file_variable(key.substr(1));
   lua::push(L, text == nullptr ? Json() : session.vault.conceal(Json(text)));
   lua_pushboolean(L, text == nullptr ? 1 : 0);
   return 2;

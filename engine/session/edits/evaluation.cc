@@ -57,14 +57,6 @@ int push_empty_userdata(lua_State* L) {
   return 1;
 }
 
-// path(scope, name, is_key)
-int push_step_path(lua_State* L) {
-  const std::string name = lua::text_at(L, 2);
-  lua::push(L, join_path(lua::text_at(L, 1),
-                         lua_toboolean(L, 3) != 0 ? escape_key(lua::masked_item_key(name)) : name));
-  return 1;
-}
-
 class EvaluationPass {
  public:
   EvaluationPass(EvaluationContext& context, const EvaluatedRecipe& recipe, Evaluation& result)
@@ -125,7 +117,7 @@ class EvaluationPass {
     for (const luaL_Reg& native :
          {luaL_Reg{"upvalue", push_function_upvalue},
           {"userdata", push_empty_userdata},
-          {"path", lua::guarded<push_step_path>},
+          {"path", lua::guarded<call<&EvaluationPass::step_path>>},
           {"node", lua::guarded<call<&EvaluationPass::node>>},
           {"wanted", lua::guarded<call<&EvaluationPass::wanted>>},
           {"reach", lua::guarded<call<&EvaluationPass::reach>>},
@@ -207,6 +199,17 @@ class EvaluationPass {
     lua_pushboolean(L, step != nullptr ? 1 : 0);
     lua_pushboolean(L, recipe_.listing == with_new_steps && is_new ? 1 : 0);
     return 4;
+  }
+
+  // path(scope, name, is_key)
+  int step_path(lua_State* L) const {
+    const std::string scope = lua::text_at(L, 1);
+    const std::string name = lua::text_at(L, 2);
+    const bool is_key = lua_toboolean(L, 3) != 0;
+    const RunState& state = session_.state();
+    lua::push(
+        L, join_path(scope, is_key ? escape_key(lua::masked_item_key(state, scope, name)) : name));
+    return 1;
   }
 
   // reach(path, item, renamed_from, function?, is_call?, question?)

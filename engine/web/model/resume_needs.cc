@@ -15,7 +15,6 @@
 #include "engine/base/advice_text.h"
 #include "engine/base/error.h"
 #include "engine/base/fs/local_path.h"
-#include "engine/base/log.h"
 #include "engine/base/numbers/hash.h"
 #include "engine/base/text/normal_form.h"
 #include "engine/journal/records/kinds.h"
@@ -24,7 +23,6 @@
 #include "engine/lua/calls/secrets/resumed_secrets.h"
 #include "engine/operator/typed_secrets.h"
 #include "engine/recipe/configuration.h"
-#include "engine/recipe/env_variables.h"
 #include "engine/recipe/header_reader.h"
 #include "engine/session/answer_obstacles.h"
 #include "engine/session/context/capture.h"
@@ -32,20 +30,11 @@
 #include "engine/session/reachable_sources.h"
 #include "engine/session/run_search.h"
 #include "engine/store/run_cursor.h"
+#include "engine/web/model/run_inputs.h"
 
 namespace runbook::web {
 
 namespace {
-
-/// The session itself reports a file that is missing or invalid.
-VariableValues variables_of_env_files(const Header& header, const RunPlace& place) {
-  try {
-    return read_env_files(header, place.root, MissingEnvFile::skipped);
-  } catch (const Error& error) {
-    log_debug(error.message);
-    return {};
-  }
-}
 
 Profile profile_of_run(const RunState& state, const RunPlace& place) {
   if (!state.created.profile.is_string()) {
@@ -153,7 +142,7 @@ std::vector<ContextDifference> examine_local_run(ResumeNeeds& needs, const Site&
     compare_sources(needs, site, state, place);
     header = read_recipe_file(place.root, place.recipe, site.modules).header.value_or(Header());
   }
-  const VariableValues from_files = variables_of_env_files(header, place);
+  const VariableValues from_files = env_file_variables(header, place.root);
   add_missing_secrets(needs, header, state, place, from_files);
   const std::optional<SessionContext> recorded = recorded_context(state);
   const bool is_demo = !state.created.mocked.is_null();

@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "engine/base/log.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/records/session_context.h"
 #include "engine/view/context_rows.h"
@@ -37,6 +38,15 @@ Json given_parameters(const RunState& state) {
     }
   }
   return given;
+}
+
+VariableValues env_file_variables(const Header& header, const std::filesystem::path& root) {
+  try {
+    return read_env_files(header, root, MissingEnvFile::skipped);
+  } catch (const Error& error) {
+    log_debug(error.message);
+    return {};
+  }
 }
 
 std::string parameters_line(const Json& values) {

@@ -92,7 +92,12 @@ Html start_form(const Site& site, const User& user, const ListedRecipe& recipe,
   Profile& profile = configuration.profiles[profile_name];
   profile.root = site.project.root;
   Html optional_fields;
-  for (const Parameter& parameter : recipe.header.parameters) {
+  const VariableValues from_files = env_file_variables(recipe.header, site.project.root);
+  for (Parameter parameter : recipe.header.parameters) {
+    if (from_files.contains(parameter.env)) {  // an empty field gets that value
+      parameter.required = false;
+      parameter.fallback = nullptr;
+    }
     const bool is_required = parameter.required && parameter.fallback.is_null();
     (is_required ? fields : optional_fields) += copied_field(parameter, profile, copied.parameters);
   }

@@ -176,7 +176,7 @@ Function verify_declared() {
                 Type::string,
                 Required::no,
                 "mode of the final check at the end of a run. In \"check\" mode, the call returns "
-                "{ waiting = true } if it resent a transaction, or { warning } if the node is "
+                "{ waiting = true } if it resent a transaction, or { unknown } if the node is "
                 "unreachable. In \"wait\" mode, the call waits for the resent transactions",
                 {"check", "wait"}}}),
           .returns = {"any",

@@ -215,3 +215,34 @@ test('a resume asks if the header names another file, but not if it names its fi
   project.write('r.lua', `${HEAD} ${WRITE} ${check}`);
   await project.exits(0, 'resume');
 });
+
+test('a variable that is exported later does not change what env has returned', async (t) => {
+  const project = projectWith(t, `${HEAD} local names = env 'STAGE' .. ' ' .. env('REGION', 'eu')
+    step('first', function() end) ${CHECK}
+    step('last', function() require('fs').write('seen', names) end)`);
+  await project.exits(1, 'run', 'r.lua');
+  await project.exits(0, 'touch ready; STAGE=production REGION=us runbook resume');
+  assert.equal(project.read('seen'), 'staging eu');
+});
+
+test('an undo accepts the file that a killed session has loaded', async (t) => {
+  const project = projectWith(t, `${HEAD}
+    step('check', function() sh { 'test "$STAGE" = live', reads = true } end)
+    step('act', { undo = function() sh 'echo "undo $STAGE" >>seen' end }, function() sh 'echo "$STAGE" >>seen' end)
+    step('crash', function() sh { 'kill -9 $PPID', reads = true } end)`);
+  await project.exits(1, 'run', 'r.lua');
+  project.write('.env', 'STAGE=live\n');
+  await project.exits(null, 'resume');
+  await project.exits(0, 'undo', '@last', '--yes');
+  assert.deepEqual(project.lines('seen'), ['live', 'undo live']);
+});
+
+test('--once-for compares the parameters if the file has a required secret', async (t) => {
+  const project = projectWith(t, `recipe { env_file = '.env', params = { version = param.string {}, key = param.secret { env = 'KEY' } } }
+    step('deploy', function() end)`);
+  project.write('.env', 'KEY=very-private\n');
+  const run = (code, version) => project.exits(code, 'run', 'r.lua', '--once-for', 'today', '-p', `version=${version}`);
+  await run(0, 1);
+  await run(0, 1);
+  assert.match(await run(12, 2), /different parameters/);
+});

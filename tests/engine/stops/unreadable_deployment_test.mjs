@@ -58,6 +58,11 @@ test('the answer for an unreadable target also covers the deployments', async (t
   await followHint(project, 0, '--may-change cluster');
 });
 
+test('the answer for a target with a final check does not cover the deployments', async (t) => {
+  const project = await deployed(t, "target('chain', function() return 1 end, nil, function() return true end)");
+  assert.match(await project.exits(12, 'rm online; runbook resume --may-change chain'), /cannot check that/);
+});
+
 test('a cancel does not need the deployment', async (t) => {
   await (await deployed(t)).exits(0, 'runbook cancel @last');
 });

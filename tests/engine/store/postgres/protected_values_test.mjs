@@ -44,10 +44,8 @@ test('without the team key, no non-idempotent call and no handler records a cred
   const copy = alice.read('copy');
   assert.ok(copy.includes(DATA.apiKey), copy);
   alice.write('ready', '');
-  const { code, output } = await alice.runbook('resume');
-  assert.notEqual(code, 0, output);
+  assert.match(await alice.exits(2, 'resume'), /RB1321/);
   assert.equal(alice.read('copy'), copy);
-  console.log(output);
   await alice.exits(0, 'resume', '--rerun', 'change');
 
   alice.write('handler.lua', `${CLUSTER} finally(function()
