@@ -221,7 +221,9 @@ test('a variable that is exported later does not change what env has returned', 
     step('first', function() end) ${CHECK}
     step('last', function() require('fs').write('seen', names) end)`);
   await project.exits(1, 'run', 'r.lua');
-  await project.exits(0, 'touch ready; STAGE=production REGION=us runbook resume');
+  project.write('ready', '');
+  Object.assign(project.env, { STAGE: 'production', REGION: 'us' });
+  await project.exits(0, 'resume');
   assert.equal(project.read('seen'), 'staging eu');
 });
 
