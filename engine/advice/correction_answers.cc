@@ -127,8 +127,18 @@ Suggestions applying_answers(const RunState& state, const RunState& outdated,
     from.is_recommended = false;
     return {rerun, from.ranked(Suggestion::Rank::unlisted)};
   }
+  // Reading again may suffice, and is then the only answer that applies the change without
+  // repeating a non-idempotent call.
+  const bool may_only_read = from.repeats_calls && !work.has_outdated_effect() &&
+                             work.has_consumers() && !work.corrects_list();
+  if (may_only_read) {
+    rerun = rerun_answer(false);
+    rerun.meaning += "; asks again if the new result affects finished work";
+    rerun.is_choice = true;
+  }
   rerun.is_recommended = false;
-  return from.is_blocked || only_reads_list ? Suggestions{from, rerun} : Suggestions{from};
+  return from.is_blocked || only_reads_list || may_only_read ? Suggestions{from, rerun}
+                                                             : Suggestions{from};
 }
 
 Suggestions with_change_applied_first(const RunState& state, Suggestions answers) {

@@ -31,6 +31,7 @@ class OutdatedSteps {
   const Steps& later() const { return later_; }
   /// Whether the later steps may need the change. The finished items of a corrected list do not.
   bool has_consumers() const { return has_consumers_; }
+  bool has_outdated_effect() const { return has_outdated_effect_; }
   /// Whether the outdated steps have only read, and list finished items of a loop.
   bool corrects_list() const { return has_listed_items_ && !has_outdated_effect_; }
 

@@ -18,7 +18,7 @@ constexpr Answers kChangeAnswers{
      {Answer::repeat, "if it has been reverted or corrected since: makes the change again"},
      {Answer::start_over}}};
 constexpr Answers kInputAnswers{
-    {{Answer::reuse, "keeps the finished work: only the remaining steps get the change"},
+    {{Answer::reuse, "keeps the finished work and its old results, and continues"},
      {Answer::update_inputs},
      {Answer::cancel}}};
 constexpr std::string_view kInputPrevention =

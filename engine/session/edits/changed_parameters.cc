@@ -139,7 +139,7 @@ Suggestion keeping_answer(const OtherCorrections& others, bool has_old_value) {
   if (others.state) {
     keep.options = options_to_keep_work(*others.state);
     if (!has_old_value) {
-      keep.meaning = "keeps the finished work: only the remaining steps get the changes";
+      keep.meaning = "keeps the finished work and its old results, and continues";
     }
   }
   return keep;

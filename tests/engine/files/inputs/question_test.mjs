@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 
 import { advice as printed } from '../../../support/advice.mjs';
+import { Project } from '../../../support/project.mjs';
 import { TerminalRun } from '../../../support/terminal_run.mjs';
 import { status } from '../../web/server.mjs';
 import { checkout, COMMIT, corrected } from './checkout.mjs';
@@ -233,3 +234,18 @@ test('a step that the selection leaves out gets no warning', async (t) => {
   assert.doesNotMatch(terminal.screen, /warning/);
   assert.deepEqual([project.read('live'), project.read('paid')], ['new', 'paid old\n']);
 });
+
+for (const [name, list, code] of [['a later row', 'ann 10\nbob 20\n', 0], ['a paid row', 'ann 15\nbob 20\n', 11]]) {
+  test(`a step that has only read a list can be repeated without the payments, after a correction of ${name}`, async (t) => {
+    const project = new Project(t);
+    project.write('list', 'ann 10\nbob twenty\n');
+    project.write('r.lua', `for _, row in ipairs(step('read', function() return require('fs').rows 'list' end)) do
+      step('pay ' .. row[1], function() require('process').sh(('echo %s %d >>paid'):format(row[1], tonumber(row[2]))) end)
+    end`);
+    await project.exits(1, 'run', 'r.lua');
+    project.write('list', list);
+    assert.match(await project.exits(11, 'resume'), /keeps "pay ann"; asks again.*\n +runbook resume \S+ --rerun read\n/);
+    await project.exits(code, 'resume', '--rerun', 'read');
+    assert.deepEqual(project.lines('paid'), code === 0 ? ['ann 10', 'bob 20'] : ['ann 10']);
+  });
+}
