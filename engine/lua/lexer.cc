@@ -63,6 +63,12 @@ class Lexer {
       return std::nullopt;
     }
     ++at_;
+    return field_of_table(name);
+  }
+
+  /// The same for the table that follows, with or without a parenthesis before it.
+  std::optional<NamePlace> field_of_table(std::string_view name) {
+    at_ += is_next('(') ? 1U : 0U;
     while (is_next('{') || is_next(',')) {
       const std::string_view field = next_word();
       if (!is_next('=')) {
@@ -254,6 +260,19 @@ std::vector<SecretVariable> find_secret_variables(std::string_view source) {
     }
   }
   return secrets;
+}
+
+std::vector<std::string> find_secret_parameter_variables(std::string_view source) {
+  std::vector<std::string> variables;
+  Lexer lexer(source);
+  for (auto word = lexer.next_word(); !word.empty(); word = lexer.next_word()) {
+    Lexer call = lexer;
+    const auto variable = word == "secret" ? call.field_of_table("env") : std::nullopt;
+    if (variable && variable->is_whole) {
+      variables.push_back(variable->texts.front());
+    }
+  }
+  return variables;
 }
 
 bool assigns_name(std::string_view source, std::string_view name) {

@@ -38,6 +38,8 @@ struct SecretVariable {
 
 /// Returns them in order, also those inside functions.
 std::vector<SecretVariable> find_secret_variables(std::string_view source);
+/// Returns the variable of each param.secret { env = 'VARIABLE' }.
+std::vector<std::string> find_secret_parameter_variables(std::string_view source);
 
 /// Returns whether the source has `name = …`, as an option in a table does. REQUIRES: it compiles.
 bool assigns_name(std::string_view source, std::string_view name);

@@ -134,7 +134,8 @@ std::vector<EnvValue> parse_env_file(std::string_view text, EnvRules rules) {
       at += line.size();
       continue;
     }
-    if (name.starts_with("export ") || name.starts_with("export\t")) {
+    const bool is_exported = name.starts_with("export ") || name.starts_with("export\t");
+    if (is_exported) {
       name = trimmed(name.substr(7));
     }
     if (name.empty() || line.find('=') == kNone) {
@@ -147,6 +148,7 @@ std::vector<EnvValue> parse_env_file(std::string_view text, EnvRules rules) {
                                               : read_value_as_first(text.substr(behind), end);
     value.name = name;
     value.line = number;
+    value.is_exported = is_exported;
     values.push_back(std::move(value));
     number += static_cast<std::size_t>(std::ranges::count(text.substr(behind, end), '\n'));
     at = behind + end;

@@ -14,6 +14,7 @@ struct EnvValue {
   std::size_t line = 0;
   char quote = '\0';         ///< that was removed from both ends
   bool is_unclosed = false;  ///< it starts with a quote that does not close at its end
+  bool is_exported = false;  ///< its line starts with `export`
 };
 
 /// How a value is read.

@@ -53,9 +53,26 @@ ParameterFile parse_named_env_file(const std::string& name, const std::filesyste
 
 std::string defect_of_variable(const FileValue& value) {
   // runbook has read its own settings before it knows the recipe.
-  return value.key.starts_with("RUNBOOK_")
-             ? "configures runbook itself, so it must be exported before runbook starts"
-             : value.defect(EnvRules::today);
+  if (value.key.starts_with("RUNBOOK_")) {
+    return "configures runbook itself, so it must be exported before runbook starts";
+  }
+  const EnvValue& line = *value.env;
+  if (line.quote == '\0' && line.value.starts_with('~')) {
+    return "starts with ~, which is not expanded: write the path in full. If it is meant "
+           "literally, put it in single quotes";
+  }
+  if (line.quote == '\0' && line.is_exported &&
+      line.value.find_first_of(" \t;") != std::string::npos) {
+    return "contains a space or semicolon, at which a shell would end it: put it in single quotes, "
+           "and write one variable on each line";
+  }
+  return value.defect(EnvRules::today);
+}
+
+/// A line such as PATH=bin:$PATH is meant to change the exported value, which would override it.
+bool extends_itself(const EnvValue& line) {
+  return line.value.find("$" + line.name) != std::string::npos ||
+         line.value.find("${" + line.name + "}") != std::string::npos;
 }
 
 }  // namespace
@@ -92,7 +109,7 @@ VariableValues read_env_files(const Header& header, const std::filesystem::path&
   VariableValues values;
   for (const auto& [name, winner] : winners) {
     const std::string defect = defect_of_variable(winner);
-    if (!defect.empty() && std::getenv(name.c_str()) == nullptr) {
+    if (!defect.empty() && (std::getenv(name.c_str()) == nullptr || extends_itself(*winner.env))) {
       reject_env_file(winner.file->name, fmt::format("line {}: {} {}", winner.env->line,
                                                      shown_name(*winner.env), defect));
     }

@@ -39,10 +39,7 @@ Json parse_data(std::string_view text, std::string_view form, Parser parse) {
         detail.contains("line") ? fmt::format(" at line {}", detail["line"].dump()) : "",
         detail.contains("reason") ? ": " + detail["reason"].get<std::string>() : ""));
   }
-  if (data.is_null()) {
-    return Json::object();
-  }
-  if (!data.is_object()) {
+  if (!data.is_object()) {  // such as the null that jq prints for a missing key
     refuse_file("must contain a single object that maps names to values");
   }
   return data;
@@ -56,7 +53,7 @@ Json parse_single_yaml(std::string_view text, std::string_view what) {
            {{"line", std::ranges::count(first, '\n') + 1},
             {"reason", "a second document starts here; pass each with its own -P"}});
   }
-  return documents.empty() ? Json() : std::move(documents.front());
+  return documents.empty() ? Json::object() : std::move(documents.front());
 }
 
 ParameterFile read_json_file(const std::string& text, const std::string& name) {

@@ -26,6 +26,7 @@
 #include "engine/session/loop_options.h"
 #include "engine/session/rerun_outputs.h"
 #include "engine/session/run_variables.h"
+#include "engine/session/secret_retention.h"
 #include "engine/session/session_record.h"
 #include "engine/session/stored_recipe.h"
 #include "engine/session/takeover.h"
@@ -221,6 +222,7 @@ Task<std::vector<Notice>> RunningSession::replace_others() {
 void RunningSession::begin() {
   record_start(parts_, run_->opened, options_, run_->inputs, run_->session_context);
   change_.record();
+  mask_later_secret_variables(parts_, options_);
   record_env_files(parts_);
   for (const ReplacedCall& call : replaced_calls_) {
     parts_.journal.append(replaced_call_event(call));

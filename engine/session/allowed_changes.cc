@@ -78,6 +78,10 @@ void allow_changes(Header& header, const RunState& state, const RunOptions& opti
       known.push_back(target.first);
     }
     add_child_parameters(known, state);
+    const SessionContext context = recorded_context(state).value_or(SessionContext());
+    for (const auto& variable : context.variables.value_or(SessionContext::Values())) {
+      known.push_back(variable.first);
+    }
   }
   for (const std::string& name : options.may_change) {
     if (std::ranges::find(known, name) == known.end() && !is_system_variable(name)) {

@@ -109,9 +109,8 @@ void warn_of_overridden_variables(const OpenedRun& run, RunReporter& reporter) {
   if (run.variables && !run.variables->overridden().empty()) {
     reporter.report(Notice::warning(
         "unfollowed_setting",
-        fmt::format("the environment overrides the recipe's env_file. To use the file's values: "
-                    "unset {}",
-                    fmt::join(run.variables->overridden(), " "))));
+        fmt::format("the environment overrides these variables of the recipe's env_file: {}",
+                    fmt::join(run.variables->overridden(), ", "))));
   }
 }
 

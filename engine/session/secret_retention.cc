@@ -8,8 +8,10 @@
 #include <set>
 #include <system_error>
 
+#include "engine/base/error.h"
 #include "engine/base/fs/file.h"
 #include "engine/base/fs/text_file.h"
+#include "engine/base/log.h"
 #include "engine/base/path.h"
 #include "engine/base/secrets/secret_forms.h"
 #include "engine/io/process/added_variables.h"
@@ -17,6 +19,7 @@
 #include "engine/journal/records/recorded_values.h"
 #include "engine/journal/records/secret_records.h"
 #include "engine/lua/lexer.h"
+#include "engine/lua/loader.h"
 
 namespace runbook {
 namespace {
@@ -64,6 +67,43 @@ std::optional<std::string> replayable_data(const RunState& state,
   return data + recorded_values_text(state);
 }
 
+std::vector<lua::SecretVariable> declared_secret_variables(const RunOptions& options,
+                                                           const std::string& source) {
+  std::string text;
+  try {
+    text = lua::project_source(options.root, options.recipe.parent_path())(source).value_or("");
+  } catch (const Error& error) {  // the run reports it, if it loads the file
+    log_debug(error.message);
+  }
+  if (text.find("secret") == std::string::npos) {
+    return {};
+  }
+  std::vector<lua::SecretVariable> secrets = lua::find_secret_variables(text);
+  for (const std::string& variable : lua::find_secret_parameter_variables(text)) {
+    secrets.push_back({variable, variable});
+  }
+  return secrets;
+}
+
+std::string secret_in_variable(const std::string& variable) {
+  const char* text = find_variable(variable);
+  return text == nullptr ? "" : without_line_end(text);
+}
+
+void mask_secret_variable(EngineParts& parts, const lua::SecretVariable& secret) {
+  const std::string value = secret_in_variable(secret.variable);
+  if (value.size() < kShortestSecret) {
+    return;  // its declaration reports it, if the run gets there
+  }
+  parts.redactor.add(secret.name, value);  // the first name of a value is the one that is shown
+  // The recipe may yet give the name itself to another source.
+  const std::string name = fmt::format("{} (variable {})", secret.name, secret.variable);
+  parts.vault.add(name, value);
+  if (!parts.session.settings.replay_only && !kUnstoredSecret.exists(parts.journal.state(), name)) {
+    parts.journal.append(kUnstoredSecret.event(true, name));
+  }
+}
+
 }  // namespace
 
 void mask_secret_variables(EngineParts& parts, std::string_view source) {
@@ -71,18 +111,24 @@ void mask_secret_variables(EngineParts& parts, std::string_view source) {
     return;
   }
   for (const lua::SecretVariable& secret : lua::find_secret_variables(source)) {
-    const char* text = find_variable(secret.variable);
-    const std::string value = text == nullptr ? "" : without_line_end(text);
-    if (value.size() < kShortestSecret) {
-      continue;  // secret() reports it, if the run gets there
-    }
-    parts.redactor.add(secret.name, value);  // the first name of a value is the one that is shown
-    // The recipe may yet give the name itself to another source.
-    const std::string name = fmt::format("{} (variable {})", secret.name, secret.variable);
-    parts.vault.add(name, value);
-    if (!parts.session.settings.replay_only &&
-        !kUnstoredSecret.exists(parts.journal.state(), name)) {
-      parts.journal.append(kUnstoredSecret.event(true, name));
+    mask_secret_variable(parts, secret);
+  }
+}
+
+void mask_later_secret_variables(EngineParts& parts, const RunOptions& options) {
+  if (parts.host.answers != nullptr) {
+    return;
+  }
+  const RunState& state = parts.journal.state();
+  records::StringMap sources = records::kLaterSources.find(state).value_or(records::StringMap());
+  for (const auto& source : records::kSource.all(state)) {
+    sources.try_emplace(source.first);
+  }
+  for (const auto& source : sources) {
+    for (const lua::SecretVariable& secret : declared_secret_variables(options, source.first)) {
+      if (!parts.vault.name_of(secret_in_variable(secret.variable))) {
+        mask_secret_variable(parts, secret);
+      }
     }
   }
 }

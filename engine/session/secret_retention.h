@@ -6,12 +6,16 @@
 #include <vector>
 
 #include "engine/session/engine_parts.h"
+#include "engine/session/run_options.h"
 
 namespace runbook {
 
-/// Masks the variables of a source's literal secret() calls before it runs. Other
-/// recipes may use such a value as ordinary text until they declare it.
+/// Masks the variables of a source's literal secret() calls before it runs.
 void mask_secret_variables(EngineParts& parts, std::string_view source);
+
+/// Does the same for the recipes and libraries that the session may load later, and for their
+/// secret parameters. Call it after the session has recorded its sources.
+void mask_later_secret_variables(EngineParts& parts, const RunOptions& options);
 
 /// Returns a note for each of these secrets that a call's recorded result contains.
 std::vector<std::string> unmasked_secret_notes(const RunState& state, const Redactor& secrets);

@@ -130,36 +130,12 @@ Layout layout_with(std::string_view text, std::string_view what, std::string_vie
   return layout;
 }
 
-/// Returns the only layout of several columns that fits. Without one, returns the layout that
-/// explains the header best, which may be a single column.
-Layout detect_layout(std::string_view text, std::string_view what) {
-  std::optional<Layout> fitting;
-  std::optional<Layout> widest;
-  for (std::size_t i = 0; i < kSeparators.size(); ++i) {
-    const Layout layout = layout_with(text, what, kSeparators.substr(i, 1));
-    if (layout.columns < 2) {
-      continue;
-    }
-    if (!layout.problem && fitting) {
-      refuse(Code::encoding_invalid,
-             fmt::format("{}: the separator could be {:?} or {:?}", what, fitting->separators,
-                         layout.separators),
-             fmt::format("set the option separator, as in separator = {:?}", layout.separators));
-    }
-    if (!layout.problem) {
-      fitting = layout;
-    } else if (!widest || layout.columns > widest->columns) {
-      widest = layout;
-    }
-  }
-  if (fitting) {
-    return *fitting;
-  }
-  return widest ? *widest : layout_with(text, what, kSeparators);
-}
-
-/// Also true of dates, IPv4 addresses and their ranges, and 0x followed by hex digits.
+/// Also true of amounts, dates, IPv4 addresses and their ranges, and 0x followed by hex digits.
 bool is_numeric_cell(std::string_view cell) {
+  for (const std::string_view sign : {"$", "€", "£", "¥"}) {
+    cell.remove_prefix(cell.starts_with(sign) ? sign.size() : 0);
+    cell.remove_suffix(cell.ends_with(sign) ? sign.size() : 0);
+  }
   const bool is_hex = cell.starts_with("0x");
   return cell.find_first_of("0123456789") != std::string_view::npos &&
          cell.find_first_not_of(is_hex ? "0123456789abcdefABCDEF" : "0123456789+-.,:/ ",
@@ -193,6 +169,38 @@ void check_is_header(const Row& names, std::string_view what) {
                  hint);
     }
   }
+}
+
+/// Returns the only layout of several columns that fits. Without one, returns the layout that
+/// explains the header best, which may be a single column.
+Layout detect_layout(std::string_view text, std::string_view what) {
+  std::optional<Layout> fitting;
+  std::optional<Layout> widest;
+  for (std::size_t i = 0; i < kSeparators.size(); ++i) {
+    const Layout layout = layout_with(text, what, kSeparators.substr(i, 1));
+    if (layout.columns < 2) {
+      continue;
+    }
+    if (!layout.problem && fitting) {
+      // The option that the hint names turns this check off.
+      for (const std::string_view separators : {fitting->separators, layout.separators}) {
+        check_is_header(Rows(text, what, separators).next(), what);
+      }
+      refuse(Code::encoding_invalid,
+             fmt::format("{}: the separator could be {:?} or {:?}", what, fitting->separators,
+                         layout.separators),
+             fmt::format("set the option separator, as in separator = {:?}", layout.separators));
+    }
+    if (!layout.problem) {
+      fitting = layout;
+    } else if (!widest || layout.columns > widest->columns) {
+      widest = layout;
+    }
+  }
+  if (fitting) {
+    return *fitting;
+  }
+  return widest ? *widest : layout_with(text, what, kSeparators);
 }
 
 void check_names(const Row& names, std::string_view what) {

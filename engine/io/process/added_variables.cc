@@ -103,6 +103,11 @@ std::vector<std::string> added_variable_files() {
   return variable_registry().files;
 }
 
+VariableValues file_variables() {
+  const std::lock_guard lock(variable_registry().mutex);
+  return variable_registry().file_values;
+}
+
 const char* find_file_variable(const std::string& name) {
   VariableRegistry& registry = variable_registry();
   const std::lock_guard lock(registry.mutex);

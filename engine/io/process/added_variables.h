@@ -33,7 +33,9 @@ const char* find_variable(const std::string& name);
 VariableValues added_variables();
 /// Returns the files from which they were read.
 std::vector<std::string> added_variable_files();
-/// Returns the value that those files give a variable, even if it is overridden; null without one.
+/// Returns all variables of those files, including the overridden ones.
+VariableValues file_variables();
+/// Returns the value of one of them, or null.
 const char* find_file_variable(const std::string& name);
 /// Returns whether there are such files, and runbook was started without this variable.
 bool is_left_to_env_files(const std::string& name);

@@ -72,7 +72,7 @@ SessionContext capture_context(const PreparedRun& run, const RunOptions& options
     return context;  // with mocks, the run acts on no real system
   }
   context.variables = system_variables(
-      options.root, added_variables(), [&run](const std::string& name, std::string_view value) {
+      options.root, file_variables(), [&run](const std::string& name, std::string_view value) {
         return run.parts.vault.is_masked_in(mask_credentials(value)) ||
                run.parts.vault.name_of(value) || is_secret_source(run, name);
       });

@@ -142,6 +142,10 @@ std::vector<ContextDifference> context_differences(const SessionContext& before,
   compare_named_values(DifferenceKind::option, before.options, after.options, found);
   compare_named_values(DifferenceKind::variable, before.variables, after.variables, found);
   std::erase_if(found, is_nomad_default);
+  // A new override is deliberate, but one that is gone would silently select the file's value.
+  std::erase_if(found, [](const ContextDifference& difference) {
+    return difference.kind == DifferenceKind::variable && difference.after == kOverridesEnvFile;
+  });
   // Earlier versions did not record it, and neither does a session in which it sets a parameter.
   std::erase_if(found, [](const ContextDifference& difference) {
     return difference.kind == DifferenceKind::variable && difference.name == kDatabaseUrl &&

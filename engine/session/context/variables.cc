@@ -101,13 +101,13 @@ bool is_system_variable(std::string_view name) {
 }
 
 SessionContext::Values system_variables(
-    const std::filesystem::path& root, const VariableValues& fallbacks,
+    const std::filesystem::path& root, const VariableValues& from_files,
     const std::function<bool(const std::string& name, std::string_view value)>& is_secret) {
   SessionContext::Values variables;
   for (const char* name : kSystemVariables) {
     const char* text = std::getenv(name);
-    if (const auto fallback = fallbacks.find(name);
-        text == nullptr && fallback != fallbacks.end()) {
+    if (const auto fallback = from_files.find(name);
+        text == nullptr && fallback != from_files.end()) {
       text = fallback->second.c_str();
     }
     if (text == nullptr || *text == '\0') {
@@ -125,6 +125,12 @@ SessionContext::Values system_variables(
         is_document || is_opaque || is_secret(name, value)
             ? SessionContext::kSecret
             : valid_text(mask_credentials(with_relative_entries(value, root.string() + "/")));
+  }
+  for (const auto& [name, value] : from_files) {
+    const char* exported = std::getenv(name.c_str());
+    if (exported != nullptr && exported != value && !is_system_variable(name)) {
+      variables[name] = kOverridesEnvFile;
+    }
   }
   return variables;
 }

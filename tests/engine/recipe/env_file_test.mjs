@@ -48,7 +48,7 @@ test('a call wins, then the environment with a warning, and then the last file',
   project.write('more/local', Buffer.from('\ufeffexport C="last" # comment\r\n', 'utf16le'));
   await project.sh('git init -q .');
   const output = await project.sh(`cd more && ${runbook} run ../r.lua 2>&1`);
-  assert.match(output.replace(/\s+/g, ' '), /warning: the environment overrides .* unset A B(?! SAME)/);
+  assert.match(output.replace(/\s+/g, ' '), /warning: the environment overrides .*env_file: A, B(?!, SAME)/);
   assert.equal(project.read('seen'), 'call shell last first same unset\n');
 });
 
@@ -247,4 +247,39 @@ test('--once-for compares the parameters if the file has a required secret', asy
   await run(0, 1);
   await run(0, 1);
   assert.match(await run(12, 2), /different parameters/);
+});
+
+test('a resume and an undo stop if an override of the file is gone', async (t) => {
+  const project = projectWith(t, `${HEAD}
+    step('act', { undo = function() sh 'echo "undo $STAGE" >>seen' end }, function() end) ${CHECK} ${WRITE}`, { STAGE: 'test' });
+  await project.exits(1, 'run', 'r.lua');
+  await project.exits(1, 'resume');
+  delete project.env.STAGE;
+  project.write('ready', '');
+  assert.match(await project.exits(12, 'undo', '@last', '--yes'), /RB1233.*STAGE/);
+  assert.match(await project.exits(12, 'resume'), /RB1233.*STAGE[^]*--may-change STAGE/);
+  assert.ok(!project.exists('seen'));
+  await project.exits(0, 'resume', '--may-change', 'STAGE');
+  assert.deepEqual(project.lines('seen'), ['staging']);
+});
+
+test('a line that a shell reads differently is an error', async (t) => {
+  const project = projectWith(t, `${HEAD} ${WRITE}`);
+  for (const line of ['STAGE=~/stage', 'export STAGE=a OTHER=b', 'export STAGE=a;', 'PATH=bin:$PATH']) {
+    project.write('.env', `${line}\n`);
+    assert.match(await project.exits(2, 'run', 'r.lua'), /env_file \.env: line 1/);
+  }
+  for (const line of ["STAGE='~/stage'", 'STAGE=two words', 'export STAGE=a~b # comment']) {
+    project.write('.env', `${line}\n`);
+    await project.exits(0, 'run', 'r.lua');
+  }
+  assert.deepEqual(project.lines('seen'), ['~/stage', 'two words', 'a~b']);
+});
+
+test('the secrets of a called recipe are masked before the call', async (t) => {
+  const project = projectWith(t, `${HEAD} step('print', function() sh { 'printenv ONE TWO; exit 1', reads = true } end) run_recipe 'child.lua'`);
+  project.write('child.lua', "recipe { params = { two = param.secret { help = 'a key', env = 'TWO' } } } secret('one', { env = 'ONE' })");
+  project.write('.env', 'ONE=first-private\nTWO=second-private\n');
+  assert.match(await project.exits(1, 'run', 'r.lua'), /\[secret one[^]*\[secret TWO/);
+  assert.equal(await project.sh('grep -rl private .runbook || :'), '');
 });

@@ -172,6 +172,15 @@ test('an empty file is an error, but a file of comments is not', async (t) => {
   }
 });
 
+test('a file that contains only null is an error', async (t) => {
+  const project = new Project(t);
+  project.write('r.lua', "recipe { params = { stage = param.string { default = 'production' } } } step('deploy', function() end)");
+  for (const file of ['p.json', 'p.yaml']) {
+    project.write(file, 'null\n');
+    assert.match(await project.exits(2, 'run', 'r.lua', '-P', file), /RB0103.*must contain a single object/);
+  }
+});
+
 test('a byte-order mark, CRLF, UTF-16 and empty lines do not change the values', async (t) => {
   const project = new Project(t);
   const saved = recipe(project, 'city = param.string {}, price = param.string {}');

@@ -27,6 +27,9 @@ const NO_HEADER = /:1: expected a header, but cell \d is a number or an address;
 const REJECTED = [
   ['to,amount,note\nshop,1,500,\n', /:2: the row has 4 cells, but the header has 3/],
   ['to;amount, EUR\nshop;12,50\n', /the separator could be "," or ";"; set the option separator/],
+  ['shop;1,50\nbar;2,50\n', NO_HEADER],
+  ['shop,$15.00\nbar,$20\n', NO_HEADER],
+  ['shop;15 €\nbar;20 €\n', NO_HEADER],
   ['host,port\nweb1;22\n', /:2: the row has 1 cell, but the header has 2/],
   ['host,port\nweb1,22\nhost,port\nweb2,22\n', /:3: the header is repeated/],
   ['host,port\nweb1,22\n\ufeffhost,port\n', /:3: the header is repeated/],
