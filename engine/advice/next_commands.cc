@@ -83,9 +83,10 @@ Suggestions steps_for_missing_work(const Error& error, const std::string& run) {
     other.options.push_back({"--removed", path});
   }
   if (const std::string& step = string_field(error.detail, "step"); !step.empty()) {
-    same.meaning = "if \"" + step + "\" was \"" + string_field(error.detail, "renamed_from") +
-                   "\": keeps its recorded work";
-    same.options.push_back({"--same", step});
+    if (const std::string& old = string_field(error.detail, "renamed_from"); !old.empty()) {
+      same.meaning = "if \"" + step + "\" was \"" + old + "\": keeps its recorded work";
+      same.options.push_back({"--same", step});
+    }
     other.meaning = "if it is new work: runs it";
     other.options.push_back({"--new", step});
   }

@@ -86,6 +86,9 @@ CallAction OnceMatcher::decide(const CallRequest& request, const Json& arguments
       return action;
     }
     const EqualCall equal = EqualCalls::of(session).find(request, arguments);
+    if (equal.call == nullptr) {
+      ask_about_unused_same(session, request.step);
+    }
     if (!equal.is_step_missing) {
       return equal.call == nullptr ? action : take_moved(request, *equal.call);
     }

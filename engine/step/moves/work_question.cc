@@ -235,6 +235,30 @@ bool ask_about_missing_work(Session& session, const std::string& acting, const C
   return true;
 }
 
+void ask_about_unused_same(Session& session, const std::string& acting) {
+  const RunState& state = session.state();
+  const auto name = std::ranges::find_if(state.said_same, [&](const std::string& same) {
+    return is_under(acting, same) && !records::kTransferred.exists(state, same);
+  });
+  if (name == state.said_same.end() || may_act_anyway(session, acting)) {
+    return;
+  }
+  std::vector<std::string> decided;
+  for (const StepState& step : state.steps) {
+    if (is_advance_decision(step) && !step.is_moved && !is_under(step.path, *name)) {
+      decided.push_back(step.path);
+    }
+  }
+  if (!decided.empty()) {
+    Error question(Code::step_renamed,
+                   fmt::format(R"(--same does not say which step "{}" replaces. It may be {})",
+                               *name, entries_text(state, decided)),
+                   {}, Json{{"missing", Json::array()}, {"step", *name}});
+    question.effect = EffectDone::none;
+    stop_at(acting, std::move(question));
+  }
+}
+
 void ask_about_work_at_end(Session& session) {
   WorkAccounting& work = WorkAccounting::of(session);
   for (;;) {

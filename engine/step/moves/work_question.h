@@ -14,6 +14,9 @@ namespace runbook {
 /// step that it would repeat; it may be null.
 bool ask_about_missing_work(Session& session, const std::string& acting,
                             const CallState* equal = nullptr);
+/// Asks if a bare --same has named `acting`, which is about to make a call that the run has never
+/// made. The operator may mean a step that was skipped or marked before it could make that call.
+void ask_about_unused_same(Session& session, const std::string& acting);
 /// Also asks about unused skips and dropped items. REQUIRES: the recipe has run to its end.
 void ask_about_work_at_end(Session& session);
 /// Asks now if a new step precedes a finished one. `next` is the session's first action.

@@ -68,6 +68,8 @@ export const KNOWN_FAULTS = [
   'edits/commands/each/failed-before: skip typo',
   'edits/commands/flat/failed-before: skip carol; rename carol',
   'edits/commands/each/failed-before: skip carol; rekey payout',
+  // A bare --same that matches no call is ignored, although the former step was skipped in advance.
+  'payments/moved/mined-between: run --fresh; skip charge; resume --same transmit',
   // A plain resume runs past --until.
   'edits/commands/flat/failed-before-until: rename carol',
 ];

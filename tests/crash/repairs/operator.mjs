@@ -40,11 +40,19 @@ function answerWithoutEvidence(printed, known) {
   return printed.find((move) => move.has('--removed') || move.decision);
 }
 
+/** The edited step replaces the former one, which matters only if that was skipped or marked. */
+function answerToUnusedSame({ shape, decisions }) {
+  const former = shape.namesOf(shape.editedStep, true)[1] ?? shape.focus.path(false);
+  const isDecided = decisions.some(({ step }) => isBelow(step, former));
+  return new Move(isDecided ? `resume --same ${shape.editedStep}=${former}` : `resume --new ${shape.editedStep}`);
+}
+
 /** Returns the next move towards the run's end, after `reply`. It repeats nothing, and leaves out nothing. */
 export function nextMove(reply, known, world) {
   const printed = reply.printed.map((line) => Move.printed(line, known.run)).filter(({ run }) => run === '@last');
   const open = printed.find(({ decision }) => decision?.kind === 'call-done')?.decision.step;
   if (reply.error === 'RB1207' && open) return new Move(`mark ${open} ${hasTakenEffect(open, known, world) ? 'call-done' : 'not-done'}`);
+  if (reply.error === 'RB1208' && reply.stderr.includes('--same does not say') && !known.ending) return answerToUnusedSame(known);
   const answer = printed.find((move) => move.has('--same')) ?? printed.find((move) => move.has('--reuse'));
   if (answer) return answer;
   if (reply.error === 'RB1208' && !known.ending) return answerWithoutEvidence(printed, known);

@@ -301,3 +301,13 @@ test('a failed item that an edit deletes from its list needs no answer', async (
   await project.resume(0);
   assert.equal(project.ledger(), 'a b');
 });
+
+for (const [answer, ledger] of [['--same moved=b', 'a'], ['--new moved', 'a b']]) {
+  test(`a bare --same asks if it may mean a step that was skipped in advance, and ${answer} gets past`, async (t) => {
+    const project = await edited(t, [A, CHECK, B], [A, CHECK, `step('b', function() end)`, step('moved', 'b')]);
+    await project.skip('b');
+    assert.match(await project.resume(12, '--same moved'), /RB1208[^]*"b" \(skipped in advance\)[^]*--same NEW=OLD[^]*--new moved/);
+    await project.resume(0, answer);
+    assert.equal(project.ledger(), ledger);
+  });
+}

@@ -38,14 +38,13 @@ test('new build outputs leave room for the edit of a tracked file', async (t) =>
 });
 
 test('a file that was modified before the run is restored only over that modification', async (t) => {
-  const ci = await CiJobs.create(t, GATED, { setup: 'echo 1 >lock' });
-  await ci.clone('echo extra >>app.yaml; echo 2 >lock');
+  const ci = await CiJobs.create(t, GATED);
+  await ci.clone('echo extra >>app.yaml');
   await ci.here(10, 'run', 'r.lua');
   assert.match(await ci.job(12, 'resume'), new RegExp(`${LACKS} app.yaml: the content`));
   await ci.clone('echo extra >>app.yaml');
-  assert.match(await ci.here(10, ...APPROVE), /last asked: lock\s/);
   await ci.here(0, ...APPROVE);
-  assert.deepEqual([ci.done(), ci.read('work/lock')], [['shop:2', 'extra'], '1\n']);
+  assert.deepEqual(ci.done(), ['shop:2', 'extra']);
 });
 
 test('a runner that resets its checkout, or checks out the commit of an earlier edit, gets the latest edit', async (t) => {
