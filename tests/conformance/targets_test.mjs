@@ -142,8 +142,8 @@ test('at a terminal, resume, undo and cancel ask until a changed variable is con
   }
   const terminal = new TerminalRun(project, ['resume']);
   await terminal.answer(/PGDATABASE/, 'y');
-  await terminal.exits(143); // it completes the cancellation
-  assert.deepEqual(project.lines('ledger'), ['staging', 'production']);
+  await terminal.exits(0); // the declined cancel has changed nothing
+  assert.deepEqual(project.lines('ledger'), ['staging', 'production', 'production']);
 });
 
 test('the question names the original value of a variable that has changed before the first step', async (t) => {
