@@ -109,7 +109,7 @@ TEST_CASE("A payment that the run reverted on purpose stays removed", "[chain]")
   CHECK(balance_of(node, bob) == Bigint(7));
 }
 
-TEST_CASE("A local node that the run may have stopped causes only a warning", "[chain]") {
+TEST_CASE("A node that is unreachable at the end of a run keeps it unfinished", "[chain]") {
   Node node = anvil();
   FaultProxy proxy(node.url());
   ChainProject project(proxy.url(), kFirstKey,
@@ -118,6 +118,6 @@ TEST_CASE("A local node that the run may have stopped causes only a warning", "[
   proxy.on_request("web3_clientVersion", [&proxy] { proxy.set(Fault::refuse, "eth_chainId"); });
   const Ran ran = project.type({"run", "r.lua"});
   INFO(ran.err);
-  CHECK(ran.exit == 0);
-  CHECK_THAT(ran.err, ContainsSubstring("warning: chain: the run's transactions could not be"));
+  CHECK(ran.exit == 12);
+  CHECK_THAT(ran.err, ContainsSubstring("chain: the run's transactions could not be"));
 }
