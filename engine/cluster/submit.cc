@@ -192,6 +192,27 @@ event::RunCreated protected_creation(const RunDraft& draft,
   return created;
 }
 
+/// Puts the present files and parameters into the request, as far as `kind` asks for them. Returns
+/// the events that record them.
+std::vector<Payload> renew_inputs(const ClusterContext& context, const ClusterSettings& cluster,
+                                  const RunOptions& options, const RunState& state,
+                                  Resubmission kind, JobRequest& request) {
+  std::vector<Payload> events;
+  if (kind == Resubmission::update || !runs_on_cluster(state)) {
+    events = record_files_again(context, cluster, options, state, request);
+  }
+  if (kind != Resubmission::after_input && resolves_parameters_again(options)) {
+    if (const auto values =
+            resolved_parameters(context, cluster, options, state, kind == Resubmission::update)) {
+      request.values = encrypt_flags(*context.store.shared(), *values);
+    }
+    if (!options.parameter_files.empty()) {
+      events.emplace_back(parameter_files_event(options, state));
+    }
+  }
+  return events;
+}
+
 }  // namespace
 
 FollowedRun submit_new_run(const ClusterContext& context, const ClusterLauncher& launcher,
@@ -253,19 +274,8 @@ FollowedRun submit_again(const ClusterContext& context, const ClusterLauncher& l
     request.purpose = options.purpose;
     request.flags = encrypt_flags(*context.store.shared(), flags);
   }
-  std::vector<Payload> events;
-  if (kind == Resubmission::update || !runs_on_cluster(state)) {
-    events = record_files_again(context, launcher.settings(), options, state, request);
-  }
-  if (kind != Resubmission::after_input && resolves_parameters_again(options)) {
-    if (const auto values = resolved_parameters(context, launcher.settings(), options, state,
-                                                kind == Resubmission::update)) {
-      request.values = encrypt_flags(*context.store.shared(), *values);
-    }
-    if (!options.parameter_files.empty()) {
-      events.emplace_back(parameter_files_event(options, state));
-    }
-  }
+  std::vector<Payload> events =
+      renew_inputs(context, launcher.settings(), options, state, kind, request);
   const Submission next =
       new_submission(launcher, run, previous ? previous->number + 1 : 1, std::move(request));
   if (!options.from.empty()) {  // recorded here, so that a restarted job cannot rewind again
