@@ -19,7 +19,7 @@
 #include "engine/journal/records/recorded_values.h"
 #include "engine/journal/records/secret_records.h"
 #include "engine/lua/lexer.h"
-#include "engine/lua/loader.h"
+#include "engine/lua/library_search.h"
 
 namespace runbook {
 namespace {

@@ -16,6 +16,7 @@
 #include "engine/view/wording.h"
 #include "engine/web/actions/permitted_actions.h"
 #include "engine/web/model/resume_needs.h"
+#include "engine/web/model/runs.h"
 #include "engine/web/pages/action_forms.h"
 #include "engine/web/pages/conflict_forms.h"
 #include "engine/web/pages/rich_text.h"
