@@ -304,15 +304,16 @@ test('a copy that continued locally is not mistaken for the moved store', async 
   assert.match(await copy.exits(12, 'run', 'pay.lua', '--continue', '--approve', 'go'), /has not been moved/);
 });
 
-test('a state key that contains the path of the checkout gets one warning', async (t) => {
+test('a missing state key that contains the path of the checkout is an error', async (t) => {
   const [alice] = team(t, 'alice');
   alice.write('keys.lua', `local p = recipe { params = { dir = param.path { default = 'data' } } }
-    step('save', function()
-      for _, key in ipairs { 'plain', 'built:' .. p.dir, p.dir } do require('state').put(key, true) end
+    step('read', function()
+      for _, key in ipairs { 'plain', 'built:' .. p.dir } do require('state').get(key) end
     end)`);
-  const output = await alice.exits(0, 'run', 'keys.lua');
-  assert.deepEqual(output.match(/the state key "[^"]*"/g), [`the state key "built:${alice.path('data')}"`]);
-  assert.doesNotMatch(await alice.exits(0, 'run', 'keys.lua', '--state', 'local'), /the state key/);
+  const { code, output } = await alice.runbook('run', 'keys.lua');
+  assert.notEqual(code, 0, output);
+  assert.ok(output.includes(`the state key "built:${alice.path('data')}" has no value`), output);
+  await alice.exits(0, 'run', 'keys.lua', '--state', 'local');
 });
 
 test("the hints for a colleague's run name that run", async (t) => {
