@@ -48,7 +48,8 @@ local function stage_own_changes(options)
     handles.refuse('RB0306',
       'git.commit found untracked files that the run has not written with fs: ' .. listed(others),
       ('to leave a file out, add it to .gitignore or move it; to commit one that has no credentials, stage it: %s; '
-        .. 'then runbook resume\nor list what to commit in the files option'):format(command_line(options, 'add', '--', others[1])))
+        .. 'then runbook resume\nor list what to commit in the files option')
+        :format(command_line(options, 'add', '--', others[1])))
   end
   -- With the pathspec ".", git fails if no file is tracked yet.
   if client.query(options, 'diff', '--quiet', '--', '.') == nil then
