@@ -66,7 +66,7 @@ class Lexer {
     return field_of_table(name);
   }
 
-  /// The same for the table that follows, with or without a parenthesis before it.
+  /// Returns the field `name` of the table that follows, as in `f { … }` or `f({ … })`.
   std::optional<NamePlace> field_of_table(std::string_view name) {
     at_ += is_next('(') ? 1U : 0U;
     while (is_next('{') || is_next(',')) {

@@ -182,7 +182,7 @@ Layout detect_layout(std::string_view text, std::string_view what) {
       continue;
     }
     if (!layout.problem && fitting) {
-      // The option that the hint names turns this check off.
+      // Report a missing header first: the hint below names `separator`, which skips that check.
       for (const std::string_view separators : {fitting->separators, layout.separators}) {
         check_is_header(Rows(text, what, separators).next(), what);
       }

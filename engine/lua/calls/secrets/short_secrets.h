@@ -27,7 +27,7 @@ struct ShortSecrets {
   void conceal_output(Json& result) const;
 };
 
-/// Returns those whose placeholders are in a call's options.
+/// Returns the short secrets that a call receives in its options.
 ShortSecrets find_short_secrets(const RunState& state, const SecretVault& vault,
                                 const Json& options);
 
