@@ -130,6 +130,8 @@ void crash(const Folder& folder, const std::vector<std::string>& arguments) {
   const std::size_t before = lines_of(folder, "ledger").size();
   const int pid = start_runbook(arguments, folder.path());
   REQUIRE(eventually([&] { return lines_of(folder, "ledger").size() > before; }));
+  // A read in `setup` does not wait for the journal.
+  REQUIRE(eventually([&] { return !runs_of(folder).empty(); }));
   CHECK(kill(pid, SIGKILL) == 0);
   CHECK(wait_for(pid) == 128 + SIGKILL);
   folder.write("go", "");
