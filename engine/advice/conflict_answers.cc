@@ -13,7 +13,7 @@
 #include "engine/advice/suggested_commands.h"
 #include "engine/base/path.h"
 #include "engine/journal/next_session.h"
-#include "engine/journal/step_titles.h"
+#include "engine/journal/shown_step.h"
 #include "engine/journal/stops/rollbacks.h"
 #include "engine/journal/undo_order.h"
 

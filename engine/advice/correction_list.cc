@@ -13,7 +13,7 @@
 #include "engine/journal/next_session.h"
 #include "engine/journal/records/edited_values.h"
 #include "engine/journal/records/input_records.h"
-#include "engine/journal/step_titles.h"
+#include "engine/journal/shown_step.h"
 
 namespace runbook {
 namespace {
@@ -38,7 +38,6 @@ std::vector<std::string> entries_in_columns(const RunState& state, const Correct
   const std::size_t columns = total <= 2 * rows ? 2 : 3;
   const std::size_t width = kListColumns / columns;
   const std::size_t room = columns * rows;
-  const StepTitles titles(state);
   std::vector<std::string> cells;
   for (const std::size_t index : shown_entries(list, total <= room ? room : room - 1)) {
     const CorrectionList::Entry& entry = list.entries[index];
@@ -46,7 +45,7 @@ std::vector<std::string> entries_in_columns(const RunState& state, const Correct
     const std::string marks =
         std::string(entry.is_outdated ? "!" : "") + (entry.is_once ? "*" : "");
     const std::size_t length = width - number.size() - marks.size();
-    const std::string name = titles.shown(entry.path);
+    const std::string name = shown_step(state, entry.path);
     cells.push_back(fmt::format("{}{}{}", number,
                                 one_line(name, name.size() > length ? length - 3 : length), marks));
   }

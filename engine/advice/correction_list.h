@@ -25,7 +25,7 @@ struct CorrectionList {
     bool is_once = false;
     std::vector<std::string> steps{};  ///< it and those inside it
 
-    /// Returns "migrate (not idempotent)", with the step's title.
+    /// Returns "migrate (not idempotent)".
     std::string text(const RunState& state) const;
   };
 

@@ -16,7 +16,7 @@
 #include "engine/journal/loops/loop_records.h"
 #include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/next_session.h"
-#include "engine/journal/step_titles.h"
+#include "engine/journal/shown_step.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/undo_order.h"
 #include "engine/journal/waits/suspended_waits.h"

@@ -19,7 +19,7 @@
 #include "engine/journal/locations/working_directories.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/open_call.h"
-#include "engine/journal/step_titles.h"
+#include "engine/journal/shown_step.h"
 
 namespace runbook {
 namespace {

@@ -13,7 +13,7 @@
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/records/input_records.h"
-#include "engine/journal/step_titles.h"
+#include "engine/journal/shown_step.h"
 
 namespace runbook {
 namespace {
@@ -154,7 +154,6 @@ StaleEvidence stale_evidence(const RunState& state, const std::string& run, cons
   if (cause == nullptr) {
     return {};
   }
-  const StepTitles titles(state);
   CommandLine command = recorded_resume(state, run, {});
   for (const std::string& name : names) {
     command.options.push_back({"--rerun", name});
@@ -170,9 +169,9 @@ StaleEvidence stale_evidence(const RunState& state, const std::string& run, cons
   command.comment = once.empty() ? "" : "repeats " + once;
   return {.warning = fmt::format(
               R"(The output of "{}"{} is from before "{}" ran again, so it may be outdated.)",
-              one_line(titles.shown(names.front())),
+              one_line(shown_step(state, names.front())),
               names.size() == 1 ? "" : fmt::format(" and {} more", names.size() - 1),
-              one_line(titles.shown(cause->path))),
+              one_line(shown_step(state, cause->path))),
           .command = command};
 }
 

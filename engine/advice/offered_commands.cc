@@ -30,7 +30,7 @@
 #include "engine/journal/records/input_changes.h"
 #include "engine/journal/records/input_records.h"
 #include "engine/journal/repeated_work.h"
-#include "engine/journal/step_titles.h"
+#include "engine/journal/shown_step.h"
 #include "engine/journal/stops/open_conflicts.h"
 #include "engine/journal/stops/stop_table.h"
 #include "engine/journal/undo_order.h"

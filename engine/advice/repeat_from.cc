@@ -13,7 +13,7 @@
 #include "engine/journal/permitted_commands.h"
 #include "engine/journal/records/edited_values.h"
 #include "engine/journal/rewind.h"
-#include "engine/journal/step_titles.h"
+#include "engine/journal/shown_step.h"
 
 namespace runbook {
 namespace {
@@ -21,7 +21,6 @@ namespace {
 /// Names a later loop or group instead of its steps, and omits the steps around `first`.
 CommandLine::Options rerun_options_from(const RunState& state, const std::string& first,
                                         const std::vector<std::string>& paths) {
-  const StepTitles titles(state);
   std::set<std::string_view> named;
   CommandLine::Options options;
   for (const std::string& path : paths) {
@@ -35,7 +34,7 @@ CommandLine::Options rerun_options_from(const RunState& state, const std::string
       name = parent_path(name);
     }
     if (named.insert(name).second) {
-      options.push_back({"--rerun", titles.shown(std::string(name))});
+      options.push_back({"--rerun", shown_step(state, std::string(name))});
     }
   }
   return options;

@@ -10,6 +10,7 @@
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/pending_until.h"
+#include "engine/journal/shown_step.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/undo_order.h"
 #include "engine/journal/waits/suspended_waits.h"
@@ -17,31 +18,18 @@
 namespace runbook {
 namespace {
 
-/// A nested step that has not started may belong to a loop, or to a recipe with other titles.
-std::string titled_argument(const StepTitles& titles, const std::string& path) {
-  return titles.has_path(path) || path.find('/') == std::string::npos ? titles.shown(path) : path;
-}
-
-CommandLine::Options titled_options(CommandLine::Options options, const StepTitles& titles) {
-  for (CommandLine::Option& option : options) {
-    option.step = option.step.empty() ? "" : titled_argument(titles, option.step);
-  }
-  return options;
-}
-
 CommandLine with_options_of(CommandLine command, const SuggestionContext& context) {
   return complete(std::move(command), {.run = context.run, .options = context.kept});
 }
 
 /// `is_unnamed`: the command would select the latest run.
-Sentence shown_mention(CommandLine command, bool is_unnamed, const SuggestionContext& context,
-                       const StepTitles& titles) {
+Sentence shown_mention(CommandLine command, bool is_unnamed, const SuggestionContext& context) {
   // Only -p means the same to every command.
   const bool continues = is_unnamed && command.command == "resume" &&
                          (command.options.empty() || option_name(command.options[0]) == "-p");
   if (continues && context.continuation == Continuation::repeat_command) {
     return (command.options.empty() ? "repeat the command" : "repeat the command with ") +
-           options_text(titled_options(command.options, titles));
+           options_text(command.options);
   }
   if (continues && context.continuation == Continuation::undo) {
     command.command = "undo";
@@ -49,7 +37,7 @@ Sentence shown_mention(CommandLine command, bool is_unnamed, const SuggestionCon
   if (is_unnamed) {
     command.run = context.run;
   }
-  return Sentence(shown_command(std::move(command), context, titles));
+  return Sentence(shown_command(std::move(command), context));
 }
 
 /// Returns whether a rewind has discarded the step, or what the latest session did inside it.
@@ -88,11 +76,16 @@ Suggestion with_kept_options(Suggestion suggestion, const SuggestionContext& con
   return suggestion;
 }
 
-CommandLine shown_command(CommandLine command, const SuggestionContext& context,
-                          const StepTitles& titles) {
+Suggestion with_shown_steps(Suggestion suggestion, const RunState& state) {
+  suggestion.step = shown_step(state, suggestion.step);
+  for (Suggestion::Option& option : suggestion.options) {
+    option.step = shown_step(state, option.step);
+  }
+  return suggestion;
+}
+
+CommandLine shown_command(CommandLine command, const SuggestionContext& context) {
   command = with_options_of(std::move(command), context);
-  command.step = titled_argument(titles, command.step);
-  command.options = titled_options(std::move(command.options), titles);
   const std::string name = command.command.substr(0, command.command.find(' '));
   if (std::ranges::count(context.state_commands, name) > 0 &&
       !has_option(command.options, "--state")) {
@@ -108,16 +101,15 @@ CommandLine shown_command(CommandLine command, const SuggestionContext& context,
   return command;
 }
 
-Sentence shown_sentence(const Sentence& sentence, const SuggestionContext& context,
-                        const StepTitles& titles) {
+Sentence shown_sentence(const Sentence& sentence, const SuggestionContext& context) {
   Sentence shown;
   for (const Sentence::Part& part : sentence.parts) {
     if (const auto* command = std::get_if<CommandLine>(&part)) {
       const bool is_unnamed =
           command->run.empty() && command->words.empty() && selects_latest_run(command->command);
-      shown += shown_mention(*command, is_unnamed, context, titles);
+      shown += shown_mention(*command, is_unnamed, context);
     } else if (const auto* foreign = std::get_if<ForeignText>(&part)) {
-      shown.append(ForeignText{render_suggestions(foreign->text, context, titles)});
+      shown.append(ForeignText{render_suggestions(foreign->text, context)});
     } else {
       shown.append(part);
     }
@@ -125,29 +117,29 @@ Sentence shown_sentence(const Sentence& sentence, const SuggestionContext& conte
   return shown;
 }
 
-void complete_hint(Error& error, const SuggestionContext& context, const StepTitles& titles) {
+void complete_hint(Error& error, const SuggestionContext& context) {
   const Advice* current = current_advice(error);
   if (current == nullptr && !has_default_hint(error)) {
-    error.hint = render_suggestions(error.hint, context, titles);
+    error.hint = render_suggestions(error.hint, context);
     return;
   }
   Advice advice = current != nullptr ? *current : Advice{.text = hint_sentence(error)};
-  advice.text = shown_sentence(advice.text, context, titles);
+  advice.text = shown_sentence(advice.text, context);
   for (Advice::Answer& answer : advice.answers) {
     for (Advice::Line& line : answer.commands) {
       if (auto* command = std::get_if<CommandLine>(&line)) {
-        *command = shown_command(*command, context, titles);
+        *command = shown_command(*command, context);
       }
     }
     if (answer.mentioned) {
-      answer.mentioned = shown_command(*answer.mentioned, context, titles);
+      answer.mentioned = shown_command(*answer.mentioned, context);
     }
   }
   set_advice(error, std::move(advice));
 }
 
-std::string StateOption::line(const CommandLine& command, const StepTitles& titles) const {
-  return line_text(shown_command(command, context_, titles));
+std::string StateOption::line(const CommandLine& command) const {
+  return line_text(shown_command(command, context_));
 }
 
 std::string StateOption::text(const Sentence& sentence) const {
@@ -159,17 +151,15 @@ Error StateOption::completed(Error error) const {
   return error;
 }
 
-std::string render_command(const Suggestion& suggestion, const SuggestionContext& context,
-                           const StepTitles& titles) {
+std::string render_command(const Suggestion& suggestion, const SuggestionContext& context) {
   if (suggestion.command == "run" && !suggestion.run.empty()) {  // it replaces that run
     return render_command({"cancel", suggestion.run}, context) + " && " +
            render_command({.command = "run", .options = suggestion.options}, context);
   }
-  return line_text(shown_command(suggestion.line(), context, titles));
+  return line_text(shown_command(suggestion.line(), context));
 }
 
-std::string render_suggestions(std::string_view text, const SuggestionContext& context,
-                               const StepTitles& titles) {
+std::string render_suggestions(std::string_view text, const SuggestionContext& context) {
   std::string prose;
   bool follows_new_run = false;  // @last then refers to that run
   while (std::optional<Suggestion> found = take_command(text, prose)) {
@@ -178,7 +168,7 @@ std::string render_suggestions(std::string_view text, const SuggestionContext& c
       found->run = context.run;
     }
     follows_new_run = follows_new_run || found->command == "run";
-    prose += sentence_text(shown_mention(found->line(), is_unnamed, context, titles));
+    prose += sentence_text(shown_mention(found->line(), is_unnamed, context));
   }
   return prose;
 }

@@ -11,7 +11,6 @@
 #include "engine/advice/suggestion.h"
 #include "engine/base/error.h"
 #include "engine/journal/run_state.h"
-#include "engine/journal/step_titles.h"
 
 namespace runbook {
 
@@ -29,20 +28,18 @@ struct SuggestionContext {
 };
 
 Suggestion with_kept_options(Suggestion suggestion, const SuggestionContext& context);
-/// Returns the command line. A step that its title might not select keeps its name.
-std::string render_command(const Suggestion& suggestion, const SuggestionContext& context = {},
-                           const StepTitles& titles = {});
-/// Returns the command as it is printed: with the kept options, --state, -v and step titles.
-CommandLine shown_command(CommandLine command, const SuggestionContext& context,
-                          const StepTitles& titles = {});
+/// Applies shown_step() to the steps that the command names.
+Suggestion with_shown_steps(Suggestion suggestion, const RunState& state);
+/// Returns the command line.
+std::string render_command(const Suggestion& suggestion, const SuggestionContext& context = {});
+/// Returns the command as it is printed: with the kept options, --state and -v.
+CommandLine shown_command(CommandLine command, const SuggestionContext& context);
 /// Does the same for each command. A `resume` without a run becomes the context's continuation.
-Sentence shown_sentence(const Sentence& sentence, const SuggestionContext& context,
-                        const StepTitles& titles = {});
+Sentence shown_sentence(const Sentence& sentence, const SuggestionContext& context);
 /// Does the same for each command of the error's advice, or of its hint if that is only text.
-void complete_hint(Error& error, const SuggestionContext& context, const StepTitles& titles = {});
+void complete_hint(Error& error, const SuggestionContext& context);
 /// Renders each `runbook` command in a ForeignText. All other text stays as it is.
-std::string render_suggestions(std::string_view text, const SuggestionContext& context,
-                               const StepTitles& titles = {});
+std::string render_suggestions(std::string_view text, const SuggestionContext& context);
 
 /// Keeps --until unless a session has stopped for it, and --mocks if the run is mocked.
 SuggestionContext kept_options(const RunState& state, const std::string& run);
@@ -72,10 +69,10 @@ class StateOption {
   void keep_verbose() { context_.is_verbose = true; }
 
   /// Returns "runbook resume --state FOLDER 7f3a".
-  std::string render(const Suggestion& suggestion, const StepTitles& titles = {}) const {
-    return render_command(suggestion, context_, titles);
+  std::string render(const Suggestion& suggestion) const {
+    return render_command(suggestion, context_);
   }
-  std::string line(const CommandLine& command, const StepTitles& titles = {}) const;
+  std::string line(const CommandLine& command) const;
   Sentence shown(const Sentence& sentence) const { return shown_sentence(sentence, context_); }
   std::string text(const Sentence& sentence) const;
   /// Returns the error with complete_hint().

@@ -27,7 +27,6 @@
 #include "engine/recipe/configuration.h"
 #include "engine/recipe/env_variables.h"
 #include "engine/recipe/header_reader.h"
-#include "engine/recipe/titles_file.h"
 #include "engine/session/reachable_sources.h"
 #include "engine/session/repeated_command.h"
 #include "engine/store/job_certificate.h"
@@ -100,16 +99,6 @@ class FileSelection {
     }
     add(name);
     add(file.lexically_relative(root_));
-  }
-
-  /// An unrelated or external titles.yaml must not stop the submission.
-  void add_titles(const std::string& source) {
-    const std::string name = titles_file_name(source);
-    if (fs::is_regular_file(root_ / name) && lies_below(fs::canonical(root_ / name), root_) &&
-        !is_excluded(cluster_, name) && !names_.contains(name) &&
-        read_titles_file(root_, source).titles) {
-      add_source(name);
-    }
   }
 
   FileArchive read() const {
@@ -234,7 +223,6 @@ FileArchive select_files(const ClusterContext& context, const ClusterSettings& c
   std::set<std::string> modules;
   for (const auto& source : reachable_sources(options, context.modules)) {
     selection.add_source(source.first);
-    selection.add_titles(source.first);
     const fs::path& root = context.project.root;
     const std::string text = read_file(root / find_named_file(root, source.first));
     for (const lua::RequiredModule& module : lua::find_required(text)) {

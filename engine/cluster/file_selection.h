@@ -12,7 +12,7 @@
 namespace runbook {
 
 /// Reads the files of `git ls-files` and `include`, except those of `exclude`, and in any case
-/// runbook.yaml and the recipe's Lua sources with their step titles. Calls check_missing_inputs()
+/// runbook.yaml and the recipe's Lua sources. Calls check_missing_inputs()
 /// with `paths` (Inputs::paths). Throws Error(cluster_files).
 FileArchive select_files(const ClusterContext& context, const ClusterSettings& cluster,
                          const RunOptions& options, const Json& paths);

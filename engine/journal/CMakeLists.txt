@@ -9,6 +9,6 @@ runbook_library(runbook_journal HOT
     loops/loop_records.cc loops/dropped_items.cc locations/left_files.cc locations/path_prefixes.cc locations/run_locations.cc pseudo_run.cc waits/question_history.cc
     waits/earlier_decisions.cc waits/self_approval.cc waits/open_requests.cc records/session_context.cc records/replay_warning.cc
     records/input_records.cc records/input_changes.cc records/file_changes.cc
-    stops/rollbacks.cc waits/expired_questions.cc stops/other_commit.cc step_titles.cc
+    stops/rollbacks.cc waits/expired_questions.cc stops/other_commit.cc shown_step.cc
     stops/stop_rows.cc stops/stop_table.cc stops/failed_command.cc permitted_commands.cc expected_steps.cc pending_until.cc
   LINK runbook_store runbook_io)

@@ -123,7 +123,7 @@ class OutlineProgress {
   };
 
   static std::string name_of(const RecipeOutline::Step& step) {
-    return one_line(step.title, 1000) +
+    return one_line(step.path, 1000) +
            (last_segment(step.path) == kComputedPart ? " named at " + one_line(step.site) : "");
   }
 

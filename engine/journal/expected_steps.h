@@ -15,7 +15,6 @@ namespace runbook {
 struct RecipeOutline {
   struct Step {
     std::string path{};                    ///< with "…" for each computed part
-    std::string title{};                   ///< the same path with titles
     std::string function{};                ///< the one that creates it, such as "gate"
     std::string site{};                    ///< "file:line"
     std::vector<std::string> approvers{};  ///< a question's option `by`; "…" for a computed name

@@ -34,8 +34,8 @@ std::string recorded_progress(const CallState& call) {
   return one_line(string_field(call.error.at("detail"), "progress"), 600);
 }
 
-std::string partly_done_text(const CallState& call, bool runs_again, const StepTitles& titles) {
-  const std::string command = fmt::format("{} in {}", call_command(call), titles.shown(call.step));
+std::string partly_done_text(const CallState& call, bool runs_again) {
+  const std::string command = fmt::format("{} in {}", call_command(call), call.step);
   if (call.is_abandoned) {
     return command + " was interrupted, and may have taken effect";
   }
@@ -53,11 +53,11 @@ std::string partly_done_text(const CallState& call, bool runs_again, const StepT
 }
 
 std::vector<std::string> partly_done_texts(const std::vector<const CallState*>& calls,
-                                           bool runs_again, const StepTitles& titles) {
+                                           bool runs_again) {
   std::vector<std::string> texts;
   const std::size_t count = calls.size();
   for (std::size_t i = 0; i < std::min(count, kListedCalls); ++i) {
-    texts.push_back(partly_done_text(*calls[i], runs_again, titles));
+    texts.push_back(partly_done_text(*calls[i], runs_again));
   }
   if (count > kListedCalls) {
     texts.push_back(fmt::format("{} steps in total have such a call", count));
@@ -67,16 +67,16 @@ std::vector<std::string> partly_done_texts(const std::vector<const CallState*>& 
 
 }  // namespace
 
-std::vector<std::string> NextSession::nested_names(Timestamp now, const StepTitles& titles) const {
+std::vector<std::string> NextSession::nested_names(Timestamp now) const {
   std::vector<std::string> names;
   std::set<std::string_view> loops;
   for (const StepState* step : nested) {
     const std::string age = format_duration(
         std::chrono::milliseconds(std::max<Timestamp>(now - step->finished_time, 0)));
     if (step->kind != Kind::item) {
-      names.push_back(fmt::format("{} ({} ago)", titles.shown(step->path), age));
+      names.push_back(fmt::format("{} ({} ago)", step->path, age));
     } else if (const std::string_view loop = parent_path(step->path); loops.insert(loop).second) {
-      names.push_back(fmt::format("the finished items of {} ({} ago)", titles.shown(loop), age));
+      names.push_back(fmt::format("the finished items of {} ({} ago)", loop, age));
     }
   }
   return names;
@@ -91,7 +91,7 @@ std::string NextSession::innermost(std::string path) const {
   return path;
 }
 
-NextSession next_session(const RunState& state, const StepTitles& titles) {
+NextSession next_session(const RunState& state) {
   NextSession next;
   if (state.finished || state.cancel || undo_has_begun(state)) {
     return next;
@@ -111,7 +111,7 @@ NextSession next_session(const RunState& state, const StepTitles& titles) {
       }
     }
   }
-  next.notes = partly_done_texts(partly_done, true, titles);
+  next.notes = partly_done_texts(partly_done, true);
   for (std::size_t i = 0; i < std::min(partly_done.size(), kListedCalls); ++i) {
     if (partly_done[i]->is_abandoned || !recorded_progress(*partly_done[i]).empty()) {
       next.definite_notes.push_back(next.notes[i]);
@@ -149,7 +149,7 @@ const CallState* partly_done_call(const RunState& state, const StepState& step) 
   return !calls.empty() && may_be_partly_done(*calls.back()) ? calls.back() : nullptr;
 }
 
-std::vector<std::string> abandoned_work(const RunState& state, const StepTitles& titles) {
+std::vector<std::string> abandoned_work(const RunState& state) {
   if (state.phase != RunPhase::cancelled) {
     return {};
   }
@@ -165,7 +165,7 @@ std::vector<std::string> abandoned_work(const RunState& state, const StepTitles&
       }
     }
   }
-  return partly_done_texts(calls, false, titles);
+  return partly_done_texts(calls, false);
 }
 
 std::string finished_call_names(const std::vector<const CallState*>& calls) {

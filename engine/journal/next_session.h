@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "engine/journal/run_state.h"
-#include "engine/journal/step_titles.h"
 
 namespace runbook {
 
@@ -20,13 +19,13 @@ struct NextSession {
   std::vector<std::string> definite_notes;   ///< of those, all that report more than a failure
 
   /// Returns "node/n1/drain (5m ago)" for each of `nested`. A loop's items count as one.
-  std::vector<std::string> nested_names(Timestamp now, const StepTitles& titles) const;
+  std::vector<std::string> nested_names(Timestamp now) const;
   /// Returns the innermost unfinished step in the one at `path`, or `path` if there is none.
   std::string innermost(std::string path) const;
 };
 
 /// Empty if the run has ended, or is being cancelled or undone.
-NextSession next_session(const RunState& state, const StepTitles& titles = {});
+NextSession next_session(const RunState& state);
 
 /// Returns whether a resume leaves the step as it is, because it or a step around it is replayed.
 bool is_kept_on_resume(const RunState& state, std::string_view path);
@@ -37,7 +36,7 @@ const StepState* enclosing_step(const RunState& state, const StepState& step);
 const CallState* partly_done_call(const RunState& state, const StepState& step);
 /// If the run was cancelled, returns a sentence for each failed or abandoned call that may have
 /// left changes, unless its step has succeeded.
-std::vector<std::string> abandoned_work(const RunState& state, const StepTitles& titles = {});
+std::vector<std::string> abandoned_work(const RunState& state);
 /// Returns the commands of the finished calls among these, abbreviated; empty if there are none.
 std::string finished_call_names(const std::vector<const CallState*>& calls);
 /// Returns whether a probe has found that the step's interrupted call certainly did not finish.

@@ -36,13 +36,12 @@ std::string intent_text(const CallState& call) {
              : one_line(text->get_ref<const std::string&>(), kLongestText);
 }
 
-std::string open_call_text(const CallState& call, const StepTitles& titles) {
+std::string open_call_text(const CallState& call) {
   std::string text = intent_text(call);  // has what is needed to find the call, such as its hash
   if (text.empty()) {
     text = call_description(call);
   }
-  return fmt::format("{} in {}{}{}", call.primitive, titles.shown(call.step),
-                     text.empty() ? "" : ": ", text);
+  return fmt::format("{} in {}{}{}", call.primitive, call.step, text.empty() ? "" : ": ", text);
 }
 
 std::string left_out_text(const CallState& call) {

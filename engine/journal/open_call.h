@@ -5,7 +5,6 @@
 #include <vector>
 
 #include "engine/journal/run_state.h"
-#include "engine/journal/step_titles.h"
 
 namespace runbook {
 
@@ -13,7 +12,7 @@ namespace runbook {
 /// empty.
 std::string intent_text(const CallState& call);
 /// Returns "eth.send in pay: nonce 7, 0xab…, at most 2 gwei".
-std::string open_call_text(const CallState& call, const StepTitles& titles = {});
+std::string open_call_text(const CallState& call);
 /// Returns "What the step does behind eth.send is left out.", for a step that was cut off in this
 /// call and counts as done.
 std::string left_out_text(const CallState& call);

@@ -17,7 +17,7 @@
 #include "engine/base/text/shown_text.h"
 #include "engine/base/text/suggestion.h"
 #include "engine/journal/loops/loop_records.h"
-#include "engine/journal/step_titles.h"
+#include "engine/journal/shown_step.h"
 
 namespace runbook {
 namespace {
@@ -174,13 +174,9 @@ std::vector<std::string> forgotten_paths(const RunState& state, std::string_view
 }  // namespace
 
 std::string near_step(const RunState& state, std::string_view path) {
-  const StepTitles titles(state);
   std::vector<std::string> names;
   for (const StepState& step : state.steps) {
-    names.push_back(step.path);
-    if (const std::string title = titles.shown(step.path); title != step.path) {
-      names.push_back(title);
-    }
+    names.push_back(shown_step(state, step.path));
   }
   return did_you_mean(path, names);
 }

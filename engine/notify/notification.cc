@@ -122,9 +122,7 @@ std::vector<std::string> chat_lines(const Notification& notification) {
   }
   add("Profile", notification.profile);
   add("Limit", notification.limit);
-  const bool has_title = !notification.title.empty() && notification.title != notification.step;
-  add("Step", has_title ? fmt::format("{} (name: {})", notification.title, notification.step)
-                        : notification.step);
+  add("Step", notification.step);
   add("Cause", notification.code.empty() || notification.event == "waiting"
                    ? notification.cause
                    : fmt::format("{} ({})", notification.cause, notification.code));

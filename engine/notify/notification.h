@@ -30,7 +30,6 @@ struct Notification {
   std::vector<std::string> warnings{};
   bool must_choose = false;  ///< none of `next` is recommended
   std::string conflict{};    ///< conflict_label() of the run
-  std::string title{};       ///< of `step`, for the chat formats
 };
 
 /// Returns the JSON document for a target with this NotificationTarget::format. The fields of the

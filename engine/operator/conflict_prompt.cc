@@ -21,7 +21,6 @@
 #include "engine/advice/repeating_commands.h"
 #include "engine/advice/repetition_risks.h"
 #include "engine/advice/suggested_commands.h"
-#include "engine/advice/titled_text.h"
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/operator/rerun_selection.h"
@@ -80,14 +79,14 @@ Suggestions prompt_answers(const RunState& state, const std::string& run,
 
 /// Adds an answer that needs a preparation, and so has no key. The screen shows what it repeats, so
 /// the command needs no further confirmation.
-void add_applying_command(Prompt& prompt, const RunState& state, const Suggestion& answer) {
+void add_applying_command(Prompt& prompt, const Suggestion& answer) {
   CommandLine command = answer.line();
   command.options = with_confirmation(std::move(command.options));
   std::string meaning = answer.answer_meaning();
   meaning.front() = static_cast<char>(std::toupper(static_cast<unsigned char>(meaning.front())));
   prompt.lines.push_back(fmt::format("{}. Leave, {}and run:", meaning,
                                      answer.preparation.empty() ? "" : "delete any pushed tag, "));
-  prompt.add_command(shown_command(std::move(command), {}, StepTitles(state)));
+  prompt.add_command(std::move(command));
 }
 
 std::size_t prompt_line_rows(const std::string& line) {
@@ -161,10 +160,10 @@ Prompt conflict_prompt(const RunState& state, const std::string& run,
       const AnswerKey& key = answer_key(answer_name(answer));
       prompt.choices.push_back({key.key, key.word, answer.answer_meaning()});
     } else if (answer.applies_change) {
-      add_applying_command(prompt, state, answer);
+      add_applying_command(prompt, answer);
     } else if (!is_correction || answer.command != "cancel") {
       prompt.lines.push_back("Or leave, and run this command; " + answer.shown_meaning() + ":");
-      prompt.add_command(shown_command(answer.line(), {}, StepTitles(state)));
+      prompt.add_command(answer.line());
     }
   }
   if (is_correction) {
@@ -175,7 +174,7 @@ Prompt conflict_prompt(const RunState& state, const std::string& run,
   }
   prompt.choices.push_back({'x', "[x] leave", "decide later; the state is saved"});
   prompt.lines.push_back(fmt::format("To fix the recipe, {}.", conflict.row().prevention));
-  const std::string text = titled_message(StepTitles(state), ForeignText{conflict.shown_text()});
+  const std::string text = conflict.shown_text();
   // It also gets the rows that a correction needs for its notes.
   add_conflict_evidence(prompt, text + "\n" + conflict.details, free_prompt_rows(prompt) + 3);
   prompt.lines.emplace_back(must_choose(answers) ? kMustChoose : "");

@@ -11,11 +11,10 @@
 
 #include "engine/advice/gate_evidence.h"
 #include "engine/advice/run_warnings.h"
-#include "engine/advice/titled_text.h"
 #include "engine/base/identity.h"
 #include "engine/base/path.h"
 #include "engine/journal/loops/loop_progress.h"
-#include "engine/journal/step_titles.h"
+#include "engine/journal/shown_step.h"
 #include "engine/journal/waits/earlier_decisions.h"
 #include "engine/journal/waits/self_approval.h"
 #include "engine/operator/prompts.h"
@@ -199,9 +198,8 @@ Task<void> PendingQuestions::ask_verdict(std::string step, CancelPtr cancel) {
     shown.lines.push_back("Warning: " + stale.warning + " To refresh it, leave and run:");
     shown.add_command(stale.command);
   }
-  const StepTitles titles(state);
   for (const std::string& line : warning_lines(state, kMostRepeatedWarnings)) {
-    shown.lines.push_back("Warning: " + titled_message(titles, ForeignText{line}));
+    shown.lines.push_back("Warning: " + line);
   }
   if (parts_.session.before_call) {  // with --step, one y too many must not approve a gate
     shown.choices.front().is_yes = false;

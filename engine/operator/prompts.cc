@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "engine/advice/suggested_commands.h"
-#include "engine/advice/titled_text.h"
 #include "engine/base/command_text.h"
 #include "engine/base/duration.h"
 #include "engine/base/formats/decoded_result.h"
@@ -165,9 +164,7 @@ Prompt unknown_prompt(const StepState& step, const RunState& state, const std::s
     prompt.lines.push_back(fmt::format("  started   {}, attempt {}",
                                        format_timestamp(call->begun_time), call->attempt));
   }
-  prompt.lines.push_back("  evidence  " + titled_message(StepTitles(state),
-                                                         ForeignText{one_line(evidence, 2000)},
-                                                         step.path));
+  prompt.lines.push_back("  evidence  " + one_line(evidence, 2000));
   const std::string repeated = finished_call_names(
       calls_among(repeated_by_rewind(state, step.path, forgotten_by_rerun(state, step.path)),
                   EffectSource::finished_call));

@@ -8,7 +8,7 @@
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/given_up.h"
 #include "engine/journal/history.h"
-#include "engine/journal/step_titles.h"
+#include "engine/journal/shown_step.h"
 #include "engine/operator/settled_call.h"
 
 namespace runbook {

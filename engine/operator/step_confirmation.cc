@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "engine/base/path.h"
-#include "engine/journal/step_titles.h"
+#include "engine/journal/shown_step.h"
 #include "engine/operator/prompts.h"
 
 namespace runbook {
@@ -54,13 +54,7 @@ Task<void> StepConfirmation::before_attempt(std::string step, Kind kind, CancelP
     co_return;
   }
   const StepState* known = state_.find_step(step);
-  std::string title = step;  // the view has the titles of known steps
-  if (known == nullptr) {
-    title = kind == Kind::item
-                ? join_path(shown_step(state_, parent_path(step)), last_segment(step))
-                : shown_step(state_, step);
-  }
-  Prompt shown = attempt_prompt(title, kind, known);
+  Prompt shown = attempt_prompt(step, kind, known);
   shown.step = step;
   co_await confirm(std::move(shown), false, cancel);
 }

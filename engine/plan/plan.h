@@ -10,7 +10,6 @@
 
 #include "engine/journal/notices/notice.h"
 #include "engine/journal/run_observer.h"
-#include "engine/journal/step_titles.h"
 #include "engine/step/dry_run.h"
 
 namespace runbook {
@@ -75,7 +74,6 @@ struct Plan {
   std::optional<RunReport> failure;  ///< a real run would fail, or the dry run was interrupted
   bool is_undo = false;              ///< the plan is for undoing `resumed_run`
   Json parameters = Json::value_t::null;
-  StepTitles titles{};  ///< the other members have names
   std::vector<UnreachedCall> may_also_run{};
   std::vector<std::string> remaining_steps{};         ///< in order; written as in `may_also_run`
   bool is_source_checked = false;                     ///< `may_also_run` has been computed

@@ -14,6 +14,7 @@
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/load.h"
 #include "engine/journal/shared_rows.h"
+#include "engine/journal/shown_step.h"
 #include "engine/operator/typed_secrets.h"
 #include "engine/plan/command_input.h"
 #include "engine/plan/plan_session.h"
@@ -41,9 +42,8 @@ class PlanObserver final : public RunObserver {
       : request_(request), dry_run_(dry_run), plan_(plan) {}
 
   void event(const Event& event, const RunState& state) override {
-    plan_.titles.follow(event, state);
     if (request_.on_step && std::holds_alternative<event::StepStarted>(event.payload)) {
-      request_.on_step(redactor->redact(plan_.titles.shown(event.step)));
+      request_.on_step(redactor->redact(shown_step(state, event.step)));
     }
   }
   void notice(const Sentence& sentence) override { plan_.notes.push_back(Notice::note(sentence)); }

@@ -15,10 +15,9 @@
 #include "engine/advice/next_commands.h"
 #include "engine/advice/offered_commands.h"
 #include "engine/advice/run_warnings.h"
-#include "engine/advice/titled_text.h"
 #include "engine/base/ci_job.h"
 #include "engine/base/numbers/hash.h"
-#include "engine/journal/step_titles.h"
+#include "engine/journal/shown_step.h"
 #include "engine/journal/stops/open_conflicts.h"
 #include "engine/report/report_steps.h"
 #include "engine/report/run_history.h"
@@ -93,8 +92,8 @@ void add_result(ReportModel& report, const ReportSource& source, const RunFacts&
   report.state = shown_phase(state, source.driven);
   report.headline = headline_of(phase, report_duration(history.time.from, end));
   if (phase != RunPhase::failed && phase != RunPhase::unknown) {  // these have an error instead
-    report.cause = source.text.line(
-        why_not_moving(state, phase, facts.driver, facts.now, facts.driver_host, source.titles));
+    report.cause =
+        source.text.line(why_not_moving(state, phase, facts.driver, facts.now, facts.driver_host));
   }
   if (const std::string why = why_without_job(state, facts.now); !why.empty() && !source.driven) {
     report.cause = source.text.line(why);
@@ -137,7 +136,7 @@ void add_result(ReportModel& report, const ReportSource& source, const RunFacts&
   for (const auto& [name, value] : rows) {
     report.facts.emplace_back(name, source.text.line(value));
   }
-  set_next_commands(report, steps_for_operator(state, facts), facts, source.titles, source.text);
+  set_next_commands(report, steps_for_operator(state, facts), facts, source.text);
   report.provenance = source.text.line(
       fmt::format("Generated {}. Times are in {}. Journal: {}, head {}.", date_and_time(facts.now),
                   time_zone_text(facts.now), report_count(facts.row.head, "event"),
@@ -180,7 +179,7 @@ void add_history(ReportModel& report, const ReportSource& source) {
        latest_entries(report, history.decisions, "decisions", kListedDecisions)) {
     report.decisions.push_back(
         {date_and_time(made.time), source.text.line(made.actor), source.text.line(made.lead()),
-         source.text.line(source.titles.shown(made.step)), source.text.line(made.reason)});
+         source.text.line(shown_step(source.state, made.step)), source.text.line(made.reason)});
   }
 }
 
@@ -213,7 +212,7 @@ ReportModel report_overview(const ReportSource& source, const RunFacts& facts) {
   add_report_errors(report, source);
   add_history(report, source);
   for (const std::string& warning : warning_lines(state, kListEntries)) {
-    report.warnings.push_back(text.block(titled_message(source.titles, ForeignText{warning})));
+    report.warnings.push_back(text.block(warning));
   }
   report.outputs = value_fields(report, text, state.outputs, "outputs");
   report.targets = value_fields(report, text, state.targets, "targets");
@@ -238,8 +237,7 @@ ReportModel build_report(Store& store, const RunState& state, const RunFacts& fa
   const RunHistory history = read_run_history(store, facts.row.id, state, driven, facts.now);
   const TimeAxis axis(history);
   const ReportText text(options.mask);
-  const StepTitles titles(state);
-  const ReportSource source{state, history, axis, text, titles, options.logs, driven};
+  const ReportSource source{state, history, axis, text, options.logs, driven};
   ReportModel report = report_overview(source, facts);
   add_report_steps(report, source);
   for (const std::string& line : expected_step_lines(expected_steps(facts.outline, state), true)) {
@@ -253,12 +251,12 @@ ReportModel build_report(Store& store, const RunState& state, const RunFacts& fa
 }
 
 void set_next_commands(ReportModel& report, const Suggestions& steps, const RunFacts& facts,
-                       const StepTitles& titles, const ReportText& text) {
+                       const ReportText& text) {
   report.next_note = must_choose(steps) ? kMustChoose : "";
   report.next.clear();
   for (const Suggestion& step : printed_steps(steps)) {
-    report.next.emplace_back(text.line(facts.state_option.render(step, titles), 4000),
-                             text.line(titled_message(titles, step.shown_meaning()), 2000));
+    report.next.emplace_back(text.line(facts.state_option.render(step), 4000),
+                             text.line(step.shown_meaning(), 2000));
   }
 }
 

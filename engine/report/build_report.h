@@ -22,7 +22,7 @@ struct ReportOptions {
 ReportModel report_overview(const ReportSource& source, const RunFacts& facts);
 
 void set_next_commands(ReportModel& report, const Suggestions& steps, const RunFacts& facts,
-                       const StepTitles& titles, const ReportText& text);
+                       const ReportText& text);
 
 /// Throws as read_run_state() does. Logs that are missing or unreadable are left out.
 ReportModel build_report(Store& store, const RunState& state, const RunFacts& facts,

@@ -14,10 +14,10 @@
 #include <vector>
 
 #include "engine/advice/next_commands.h"
-#include "engine/advice/titled_text.h"
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/loops/tolerated_items.h"
+#include "engine/journal/shown_step.h"
 #include "engine/journal/stops/open_conflicts.h"
 #include "engine/journal/waits/suspended_waits.h"
 #include "engine/view/errors/excerpt.h"
@@ -54,9 +54,9 @@ std::string recorded_message(const Json& error) {
   return error.is_object() && error.contains("message") ? value_text(error["message"]) : "";
 }
 
-std::string code_and_message(const ReportSource& source, const Json& error) {
+std::string code_and_message(const Json& error) {
   const std::string& code = string_field(error, "code");
-  return code + (code.empty() ? "" : " ") + recorded_message(titled_error(source.titles, error));
+  return code + (code.empty() ? "" : " ") + recorded_message(error);
 }
 
 bool is_failure_state(State state) {
@@ -107,7 +107,7 @@ std::string remark_of(const ReportSource& source, const StepState& step) {
   }
   const Json value = parsed_or_null(step.value);
   if (!has_result(step.state)) {
-    return waits_for_inner_question(source.state, step) ? "" : code_and_message(source, value);
+    return waits_for_inner_question(source.state, step) ? "" : code_and_message(value);
   }
   const std::string attempts = step.attempts > 1 ? fmt::format("{} attempts", step.attempts) : "";
   return value.is_null() || !attempts.empty() ? attempts : value_text(value);
@@ -189,9 +189,8 @@ std::pair<std::vector<const StepState*>, std::size_t> by_importance(const Report
   return {std::move(ordered), notable};
 }
 
-ReportError error_entry(const ReportSource& source, const Json& recorded, const std::string& path) {
-  const Json error = titled_error(source.titles, recorded);
-  ReportError entry{.path = source.text.line(source.titles.shown(path))};
+ReportError error_entry(const ReportSource& source, const Json& error, const std::string& path) {
+  ReportError entry{.path = source.text.line(shown_step(source.state, path))};
   entry.code = source.text.line(string_field(error, "code"));
   entry.message = source.text.block(recorded_message(error));
   entry.hint = source.text.block(string_field(error, "hint"));
@@ -204,7 +203,7 @@ ReportError step_error_entry(const ReportSource& source, const StepState& step) 
   entry.state = report_step_state(source, step);
   for (const OpenConflict& conflict : unanswered_conflicts(source.state)) {
     if (conflict.step == step.path) {
-      entry.message = source.text.block(titled_message(source.titles, ForeignText{conflict.text}));
+      entry.message = source.text.block(conflict.text);
       entry.hint = "to fix the recipe, " + std::string(conflict.row().prevention);
     }
   }
@@ -279,7 +278,7 @@ std::string report_step_state(const ReportSource& source, const StepState& step)
 ReportStep report_step_summary(const ReportSource& source, const StepState& step) {
   ReportStep shown;
   shown.number = step.index + 1;
-  shown.path = source.text.line(source.titles.shown(step.path));
+  shown.path = source.text.line(shown_step(source.state, step.path));
   shown.state = report_step_state(source, step);
   shown.remark = source.text.line(remark_of(source, step), 160);
   if (const auto& attempts = source.history.attempts[step.index]; !attempts.empty()) {
@@ -323,7 +322,7 @@ void add_report_attempts(ReportStep& shown, const ReportSource& source, const St
     }
     const std::string suffix = attempts.size() > 1 ? " of " + name : "";
     add_block(shown, "Error" + suffix,
-              source.text.block(code_and_message(source, parsed_or_null(attempt.error))));
+              source.text.block(code_and_message(parsed_or_null(attempt.error))));
     add_block(shown, "Log" + suffix, log_tail(source, attempt, kLogTailLines));
   }
 }
@@ -339,7 +338,7 @@ void add_report_calls(ReportStep& shown, const ReportSource& source, const StepS
     std::string text = source.text.value(call.arguments);
     if (call.end == CallState::End::failed) {
       outcome = "failed";
-      text += "\n\n" + source.text.block(code_and_message(source, call.error));
+      text += "\n\n" + source.text.block(code_and_message(call.error));
     } else if (call.end == CallState::End::ok) {
       outcome = "ok";
       // The result of a call holds its output, so it is left out together with the logs.

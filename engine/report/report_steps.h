@@ -6,7 +6,6 @@
 #include <string>
 
 #include "engine/journal/run_state.h"
-#include "engine/journal/step_titles.h"
 #include "engine/report/report.h"
 #include "engine/report/report_text.h"
 #include "engine/report/run_history.h"
@@ -19,7 +18,6 @@ struct ReportSource {
   const RunHistory& history;
   const TimeAxis& axis;
   const ReportText& text;
-  const StepTitles& titles;
   std::filesystem::path logs;  ///< empty: include no command output
   bool driven = false;
   /// Returns the end of a log, by its file name. If empty, the file in `logs` is read.

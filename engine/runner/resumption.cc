@@ -135,10 +135,10 @@ std::vector<std::string> kept_names(const RunState& state, const std::vector<std
 }
 
 /// Returns a text for each call whose end is not recorded, whatever happened to its step.
-std::vector<std::string> open_call_texts(const RunState& state, const StepTitles& titles) {
+std::vector<std::string> open_call_texts(const RunState& state) {
   std::vector<std::string> texts;
   for (const std::uint32_t index : state.open_calls) {
-    texts.push_back(open_call_text(state.calls[index], titles));
+    texts.push_back(open_call_text(state.calls[index]));
   }
   return texts;
 }
@@ -211,16 +211,15 @@ Task<void> look_before_acting(PreparedRun& run, RunReporter& reporter) {
   const ReplayedSteps& replayed = parts.session.replayed;
   std::vector<std::string> expected = co_await find_expected(parts, replayed.next);
   const RunState& state = parts.journal.state();
-  const StepTitles titles(state);
-  const NextSession next = next_session(state, titles);
+  const NextSession next = next_session(state);
   // Nested steps come first, because a long list is cut. The others are those that the recipe,
   // which may have been edited, has just replayed.
-  std::vector<std::string> kept = next.nested_names(parts.loop.clock().now(), titles);
+  std::vector<std::string> kept = next.nested_names(parts.loop.clock().now());
   std::ranges::move(kept_names(state, replayed.kept, replayed.lists), std::back_inserter(kept));
   const std::string step = next.innermost(replayed.next);
   // A failed command may have been corrected since, so only its recorded progress is worth a note.
   reporter.observer.resume({std::move(kept), run.changed_files, step, std::move(expected),
-                            open_call_texts(state, titles), next.definite_notes,
+                            open_call_texts(state), next.definite_notes,
                             next_attempt(state, step)});
 }
 

@@ -10,7 +10,7 @@
 #include "engine/base/advice_text.h"
 #include "engine/journal/load.h"
 #include "engine/journal/pending_until.h"
-#include "engine/journal/step_titles.h"
+#include "engine/journal/shown_step.h"
 #include "engine/journal/stops/open_conflicts.h"
 #include "engine/operator/cancelling.h"
 #include "engine/operator/permitted_actors.h"

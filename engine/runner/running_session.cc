@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "engine/journal/cancel_reasons.h"
-#include "engine/journal/step_titles.h"
+#include "engine/journal/shown_step.h"
 #include "engine/journal/submission.h"
 #include "engine/lua/calls/file_recorder.h"
 #include "engine/lua/calls/store_reads.h"

@@ -20,7 +20,6 @@
 #include "engine/session/child_inputs.h"
 #include "engine/session/recipe_lock.h"
 #include "engine/session/renamed_children.h"
-#include "engine/session/title_record.h"
 #include "engine/step/dry_run.h"
 #include "engine/step/steps.h"
 
@@ -113,7 +112,6 @@ Task<Json> ChildRecipes::call(Scope& scope, lua::RecipeCall call) {
   }
   if (!session.settings.replay_only) {
     host_.loaded(file.name, file.source(file.name).value());
-    record_titles(parts_, options_, file.name);
     check_child_renamed(session, group->path, file.name, call.parameters);
   }
   Child& child = open(file, group->path, call.caller);

@@ -12,7 +12,7 @@
 #include "engine/journal/permitted_commands.h"
 #include "engine/journal/repeated_work.h"
 #include "engine/journal/rewind.h"
-#include "engine/journal/step_titles.h"
+#include "engine/journal/shown_step.h"
 #include "engine/session/admission.h"
 #include "engine/session/location/directory_change.h"
 #include "engine/session/prepared_run.h"

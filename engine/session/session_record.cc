@@ -34,7 +34,6 @@
 #include "engine/session/location/working_directory.h"
 #include "engine/session/recorded_files.h"
 #include "engine/session/start_command.h"
-#include "engine/session/title_record.h"
 #include "engine/step/loops/item_limit.h"
 #include "engine/step/replay/rollback_watch.h"
 
@@ -239,7 +238,6 @@ void record_start(EngineParts& parts, const OpenedRun& run, const RunOptions& op
   }
   record_kubeconfig_target(parts);
   record_parameter_files(journal, inputs.recorded_files, options);
-  record_titles(parts, options, journal.state().created.recipe);
   const bool takes_limit = options.purpose == Purpose::run && !options.own_parameters;
   if (takes_limit && !options.limit.empty() && options.limit != recorded_limit(journal.state())) {
     record_limit(journal, options.limit);

@@ -4,12 +4,11 @@
 
 #include "engine/advice/run_warnings.h"
 #include "engine/advice/suggested_commands.h"
-#include "engine/advice/titled_text.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/cancel_reasons.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/records/closing_notes.h"
-#include "engine/journal/step_titles.h"
+#include "engine/journal/shown_step.h"
 #include "engine/journal/stops/other_commit.h"
 #include "engine/journal/waits/open_requests.h"
 #include "engine/view/errors/decision_cards.h"
@@ -62,15 +61,14 @@ void EndingPrinter::event(const Event& event, const RunState& state) {
   if (ended == nullptr) {
     return;
   }
-  const StepTitles titles(state);
-  resume_ = output_.state_option.render(
-      with_kept_options({"resume", run_}, kept_options(state, run_)), titles);
+  resume_ =
+      output_.state_option.render(with_kept_options({"resume", run_}, kept_options(state, run_)));
   is_question_ = ended->state == RunPhase::unknown;
   if (ended->state == RunPhase::ok) {
     results_ = output_lines(state);
     for (const Notice& warning : final_warnings(state, is_quiet)) {
       for (const std::string& line :
-           notice_lines(warning, output_.state_option, titles, is_quiet ? 0 : style().width)) {
+           notice_lines(warning, output_.state_option, is_quiet ? 0 : style().width)) {
         failure_ += line + "\n";
       }
     }
@@ -83,7 +81,7 @@ void EndingPrinter::event(const Event& event, const RunState& state) {
     // After the card of a failure that was to cancel it (--cancel-on-failure), if that was why.
     const bool is_forced = state.session.options.contains("force");
     const bool is_replaced = is_restart_ && !is_for_scripts;
-    const std::vector<std::string> abandoned = abandoned_work(state, titles);
+    const std::vector<std::string> abandoned = abandoned_work(state);
     const std::string remainder =
         cancel_remainder_text(state, run_, style().width, output_.state_option);
     const std::string cause =
@@ -131,7 +129,6 @@ std::string EndingPrinter::card(const Event& event, const RunState& state,
       lines && (error.detail.is_object() || error.detail.is_null())) {
     error.detail.emplace("lines", *lines);
   }
-  error = titled_error(StepTitles(state), error);
   const CardFacts facts{state,
                         run_,
                         error,

@@ -13,6 +13,6 @@ namespace runbook {
 /// Breaks the text between words. If it does not fit on one line and ends with a colon and a
 /// command, that gets an unbroken line of its own, so that it can be pasted. `width` 0: no limit.
 std::vector<std::string> notice_lines(const Notice& notice, const StateOption& state_option,
-                                      const StepTitles& titles, std::size_t width);
+                                      std::size_t width);
 
 }  // namespace runbook

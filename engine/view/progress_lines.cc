@@ -19,11 +19,9 @@ constexpr std::size_t kMostProgressLines = 5;
 std::string progress_line(const std::string& path, const WorkMeter& meter, Timestamp now,
                           const Transitions& transitions, const Style& style) {
   const RunningSteps running = transitions.running_in(path);
-  std::string line =
-      fmt::format("{} {}", transitions.titles().shown(path), meter.text(running.count, style));
+  std::string line = fmt::format("{} {}", path, meter.text(running.count, style));
   if (running.count != 0 && now - running.oldest_started >= kProgressInterval / 2) {
-    line += fmt::format("{}{} running for {}", separator(style),
-                        last_segment(transitions.titles().shown(running.oldest)),
+    line += fmt::format("{}{} running for {}", separator(style), last_segment(running.oldest),
                         format_duration(std::chrono::milliseconds(now - running.oldest_started)));
   }
   return line;

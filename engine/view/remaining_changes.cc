@@ -11,8 +11,8 @@
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/history.h"
 #include "engine/journal/rewind.h"
+#include "engine/journal/shown_step.h"
 #include "engine/journal/side_effects.h"
-#include "engine/journal/step_titles.h"
 #include "engine/view/style.h"
 
 namespace runbook {
@@ -66,8 +66,7 @@ std::string earlier_results_text(const RemainingStep& remaining) {
 }
 
 /// Returns "deploy  (rewound, no undo function)". A step that has simply finished needs no remark.
-std::string step_line(const RemainingStep& remaining, const StepTitles& titles,
-                      bool shows_results) {
+std::string step_line(const RemainingStep& remaining, bool shows_results) {
   const StepState& step = *remaining.step;
   std::string remark;
   if (has_operator_decision(step)) {
@@ -81,7 +80,7 @@ std::string step_line(const RemainingStep& remaining, const StepTitles& titles,
   }
   remark += step.state == State::ok || remaining.undoing != nullptr ? "" : ", no undo function";
   remark += shows_results ? earlier_results_text(remaining) : "";
-  return titles.shown(step.path) + (remark.empty() ? "" : "  (" + remark + ")");
+  return step.path + (remark.empty() ? "" : "  (" + remark + ")");
 }
 
 std::string list_text(std::string_view heading, const std::vector<std::string>& lines) {
@@ -90,8 +89,7 @@ std::string list_text(std::string_view heading, const std::vector<std::string>& 
 
 /// An undo function may use the result of an earlier step, such as a backup, but a replay gives it
 /// only the latest one. Returns a line for each such step that has had another result.
-std::vector<std::string> replaced_inputs(const RunState& state, const StepTitles& titles,
-                                         bool shows_results) {
+std::vector<std::string> replaced_inputs(const RunState& state, bool shows_results) {
   std::vector<std::string> lines;
   Sequence last_start = 0;
   for (const UndoTarget& target : undo_targets(state)) {
@@ -110,7 +108,7 @@ std::vector<std::string> replaced_inputs(const RunState& state, const StepTitles
     if (replaced != records.end()) {
       const std::string results =
           fmt::format("  (was: {}; now: {})", result_text(*replaced), result_text(*latest));
-      lines.push_back(titles.shown(path) + (shows_results ? results : ""));
+      lines.push_back(shown_step(state, path) + (shows_results ? results : ""));
     }
   }
   return lines;
@@ -134,7 +132,6 @@ std::string folded_list(std::string_view heading, std::vector<std::string> names
 std::string remainder_text(const RunState& state, const std::string& run,
                            const std::vector<UndoTarget>& planned, bool shows_results,
                            const StateOption& state_option) {
-  const StepTitles titles(state);
   std::set<const StepState*> includable;
   for (const UndoTarget& target : pending_undos(state, true)) {
     includable.insert(target.step);
@@ -149,7 +146,7 @@ std::string remainder_text(const RunState& state, const std::string& run,
   for (const RemainingStep& remaining : by_step(state, remaining_effects(state, planned))) {
     const StepState& step = remaining.undoing != nullptr ? *remaining.undoing : *remaining.step;
     auto& list = step.state != State::ok ? unfinished : step.has_undo ? repeated : finished;
-    list.push_back(step_line(remaining, titles, shows_results));
+    list.push_back(step_line(remaining, shows_results));
     can_include = can_include || includable.contains(&step);
   }
   return list_text("These finished steps have no undo function, and their changes remain:",
@@ -157,7 +154,7 @@ std::string remainder_text(const RunState& state, const std::string& run,
          list_text("Not every execution of these steps is undone, so changes may remain:",
                    repeated) +
          list_text("These steps have run again, and undo functions see only their new results:",
-                   replaced_inputs(state, titles, shows_results)) +
+                   replaced_inputs(state, shows_results)) +
          list_text(
              "These unfinished, skipped or nested steps are not undone. They may have made "
              "changes:",
@@ -183,7 +180,6 @@ std::string undo_remainder_text(const RunState& state, const std::string& run,
 
 std::string cancel_remainder_text(const RunState& state, const std::string& run, std::size_t width,
                                   const StateOption& state_option) {
-  const StepTitles titles(state);
   // The cancel's other lines name its first open call, and the calls of abandoned_work().
   const auto is_named = [&state](const SideEffect& effect) {
     return effect.source == EffectSource::open_call
@@ -194,9 +190,9 @@ std::string cancel_remainder_text(const RunState& state, const std::string& run,
   std::vector<std::string> uncertain;
   for (const RemainingStep& remaining : by_step(state, remaining_effects(state))) {
     if (remaining.is_certain()) {
-      certain.push_back(titles.shown(remaining.step->path));
+      certain.push_back(shown_step(state, remaining.step->path));
     } else if (!std::ranges::any_of(remaining.effects, is_named)) {
-      uncertain.push_back(titles.shown(remaining.step->path));
+      uncertain.push_back(shown_step(state, remaining.step->path));
     }
   }
   const std::string status = state_option.line({"status", run});
@@ -212,9 +208,8 @@ std::string cancel_remainder_text(const RunState& state, const std::string& run,
 std::vector<std::string> remaining_steps(const RunState& state) {
   std::vector<std::string> lines;
   if (state.finished && state.phase != RunPhase::ok) {
-    const StepTitles titles(state);
     for (const RemainingStep& remaining : by_step(state, remaining_effects(state))) {
-      lines.push_back(step_line(remaining, titles, false));
+      lines.push_back(step_line(remaining, false));
     }
   }
   return lines;

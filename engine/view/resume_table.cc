@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "engine/advice/titled_text.h"
 #include "engine/journal/next_session.h"
 #include "engine/view/text_width.h"
 
@@ -33,17 +32,6 @@ void add_names(Rows& rows, std::string_view what, const std::vector<std::string>
 
 }  // namespace
 
-KeptSteps titled_steps(const StepTitles& titles, KeptSteps kept) {
-  for (std::string& path : kept.expected) {
-    path = titles.shown(path);
-  }
-  for (std::size_t i = 0; i < std::min(kept.kept.size(), kNamed); ++i) {  // only these are printed
-    kept.kept[i] = titled_message(titles, kept.kept[i]);
-  }
-  kept.next = titles.shown(kept.next);
-  return kept;
-}
-
 Rows resume_rows(const KeptSteps& kept) {
   Rows rows;
   add_names(rows, "keep", kept.kept);
@@ -67,11 +55,9 @@ Rows resume_rows(const KeptSteps& kept) {
 }
 
 Rows next_session_rows(const RunState& state, Timestamp now) {
-  const StepTitles titles(state);
-  const NextSession next = next_session(state, titles);
+  const NextSession next = next_session(state);
   Rows rows;
-  add_names(rows, "keep", next.nested_names(now, titles),
-            ": a resume does not repeat or check this work");
+  add_names(rows, "keep", next.nested_names(now), ": a resume does not repeat or check this work");
   for (const std::string& note : next.notes) {
     rows.emplace_back("note", note);
   }

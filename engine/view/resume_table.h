@@ -5,14 +5,12 @@
 #include <utility>
 #include <vector>
 
-#include "engine/journal/step_titles.h"
+#include "engine/journal/run_state.h"
 #include "engine/view/style.h"
 #include "engine/view/view.h"
 
 namespace runbook {
 
-/// Returns the same account with the titles of its steps.
-KeptSteps titled_steps(const StepTitles& titles, KeptSteps kept);
 /// Returns the rows: a word and a line each. An empty word: it goes on with the row above.
 std::vector<std::pair<std::string, std::string>> resume_rows(const KeptSteps& kept);
 /// Returns them as a table, wrapped to the style's width.

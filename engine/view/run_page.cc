@@ -7,7 +7,7 @@
 #include "engine/advice/next_commands.h"
 #include "engine/advice/offered_commands.h"
 #include "engine/advice/run_warnings.h"
-#include "engine/advice/titled_text.h"
+#include "engine/advice/suggested_commands.h"
 #include "engine/base/duration.h"
 #include "engine/base/error.h"
 #include "engine/base/path.h"
@@ -16,7 +16,7 @@
 #include "engine/journal/loops/loop_progress.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/open_call.h"
-#include "engine/journal/step_titles.h"
+#include "engine/journal/shown_step.h"
 #include "engine/journal/stops/open_conflicts.h"
 #include "engine/journal/stops/other_commit.h"
 #include "engine/journal/submission.h"
@@ -49,11 +49,11 @@ std::string what_became_of_its_step(const RunState& state, const CallState& call
                : "";
 }
 
-std::string open_call_lines(const RunState& state, Timestamp now, const StepTitles& titles) {
+std::string open_call_lines(const RunState& state, Timestamp now) {
   std::string text;
   for (const std::uint32_t index : state.open_calls) {
     const CallState& call = state.calls[index];
-    text += fmt::format("  {}  started {} ({}){}{}\n", open_call_text(call, titles),
+    text += fmt::format("  {}  started {} ({}){}{}\n", open_call_text(call),
                         date_and_time(call.begun_time), ago(call.begun_time, now),
                         call.resource.empty() ? "" : "  consumes " + call.resource,
                         what_became_of_its_step(state, call));
@@ -68,8 +68,7 @@ void add_section(std::string& page, std::string_view title, const std::string& l
 }
 
 /// Adds the text and the values that each unanswered question shows.
-void add_open_questions(std::string& page, const RunState& state, const RunFacts& facts,
-                        const StepTitles& titles) {
+void add_open_questions(std::string& page, const RunState& state, const RunFacts& facts) {
   const LoopsByPath loops = state.questions.empty() ? LoopsByPath() : loop_progress(state);
   for (const auto& [path, question] : state.questions) {
     const StepState* step = state.find_step(path);
@@ -86,7 +85,7 @@ void add_open_questions(std::string& page, const RunState& state, const RunFacts
       lines += "  " + line + "\n";
     }
     for (const std::string& line : remaining_item_lines(loops, path)) {
-      lines += "  " + titled_message(titles, line) + "\n";
+      lines += "  " + line + "\n";
     }
     for (const std::string& line : earlier_decision_lines(question)) {
       lines += "  " + line + "\n";
@@ -95,12 +94,11 @@ void add_open_questions(std::string& page, const RunState& state, const RunFacts
       lines += fmt::format("  Warning: {} To refresh it:\n    {}\n", stale.warning,
                            plain_text(facts.state_option.line(stale.command)));
     }
-    add_section(page, "Question: " + titles.shown(path), lines);
+    add_section(page, "Question: " + shown_step(state, path), lines);
   }
 }
 
-void add_waits_and_requests(std::string& page, const RunState& state, Timestamp now,
-                            const StepTitles& titles) {
+void add_waits_and_requests(std::string& page, const RunState& state, Timestamp now) {
   for (const auto& [step, record] : suspended_waits(state)) {
     std::string lines = state.phase == RunPhase::waiting
                             ? fmt::format("  last checked {}; only a resume checks again\n",
@@ -109,7 +107,7 @@ void add_waits_and_requests(std::string& page, const RunState& state, Timestamp 
     for (const std::string& line : value_outline(record.shown)) {
       lines += "  " + line + "\n";
     }
-    add_section(page, "Wait: " + titles.shown(step->path), lines);
+    add_section(page, "Wait: " + shown_step(state, step->path), lines);
   }
   std::string requests;
   for (const auto& request : open_requests(state)) {
@@ -131,8 +129,7 @@ std::string silent_host_text(const SilentHost& host, Timestamp now) {
           std::chrono::ceil<std::chrono::seconds>(std::chrono::milliseconds(host.deadline - now))));
 }
 
-std::string head_lines(const RunState& state, const RunFacts& facts, RunPhase phase,
-                       const StepTitles& titles) {
+std::string head_lines(const RunState& state, const RunFacts& facts, RunPhase phase) {
   std::vector<std::pair<std::string, std::string>> rows = {
       {"recipe", state.created.recipe},
       {"started", fmt::format("{} ({}){}", date_and_time(state.created_time),
@@ -155,7 +152,7 @@ std::string head_lines(const RunState& state, const RunFacts& facts, RunPhase ph
   }
   const std::string why =
       facts.lost_events.empty()
-          ? why_not_moving(state, phase, facts.driver, facts.now, facts.driver_host, titles)
+          ? why_not_moving(state, phase, facts.driver, facts.now, facts.driver_host)
           : facts.lost_events +
                 ". Before you accept the restore, mark or skip the steps that had finished";
   if (!why.empty()) {
@@ -173,7 +170,7 @@ std::string head_lines(const RunState& state, const RunFacts& facts, RunPhase ph
   }
   std::string_view name = "more";
   for (const Suggestion& command : look_commands(state, facts.row.id, phase)) {
-    rows.emplace_back(name, facts.state_option.render(command, titles));
+    rows.emplace_back(name, facts.state_option.render(with_shown_steps(command, state)));
     name = {};
   }
   return aligned(rows, "  ");
@@ -234,7 +231,7 @@ Suggestions steps_for_operator(const RunState& state, const RunFacts& facts, boo
 }
 
 std::string step_outline(const RunState& state) {
-  return step_table(state, RunFacts(), StepTitles(state));
+  return step_table(state, RunFacts());
 }
 
 std::string status_page(const RunState& state, const RunFacts& facts, bool confirms,
@@ -244,25 +241,24 @@ std::string status_page(const RunState& state, const RunFacts& facts, bool confi
       fmt::format("{}  run {}  {}\n", state.created.name, facts.row.id,
                   facts.schedule_state.empty() ? std::string(shown_phase(state, facts.driver != 0))
                                                : facts.schedule_state);
-  const StepTitles titles(state);
-  page += head_lines(state, facts, phase, titles);
-  add_section(page, "Steps", step_table(state, facts, titles, page));
+  page += head_lines(state, facts, phase);
+  add_section(page, "Steps", step_table(state, facts, page));
   add_section(page, kExpectedStepsTitle,
               indented(expected_step_lines(expected_steps(facts.outline, state), facts.all_steps)));
-  add_open_questions(page, state, facts, titles);
-  add_waits_and_requests(page, state, facts.now, titles);
+  add_open_questions(page, state, facts);
+  add_waits_and_requests(page, state, facts.now);
   std::string warnings;
   for (const std::string& line : warning_lines(state)) {
     const std::string kept = render_suggestions(line, kept_options(state, facts.row.id));
-    warnings += "  " + titled_message(titles, facts.state_option.shown(ForeignText{kept})) + "\n";
+    warnings += "  " + facts.state_option.text(ForeignText{kept}) + "\n";
   }
   add_section(page, "Ticks that this run has blocked", tick_lines(facts.blocked_ticks));
   add_section(page, "Warnings", warnings);
-  add_section(page, "Calls with no recorded outcome", open_call_lines(state, facts.now, titles));
+  add_section(page, "Calls with no recorded outcome", open_call_lines(state, facts.now));
   if (phase != RunPhase::running) {
     add_section(page, "On resume", aligned(next_session_rows(state, facts.now), "  "));
   }
-  add_section(page, "Partly done", indented(abandoned_work(state, titles)));
+  add_section(page, "Partly done", indented(abandoned_work(state)));
   add_section(page, "Changes that are not undone", indented(remaining_steps(state)));
   std::string services;
   for (const ServiceLine& service : facts.services) {
@@ -274,9 +270,9 @@ std::string status_page(const RunState& state, const RunFacts& facts, bool confi
     outputs.emplace_back(name, one_line(value_text(value), 400));
   }
   add_section(page, "Outputs", aligned(outputs, "  "));
-  page += correction_section(state, titles);
+  page += correction_section(state);
   if (facts.all_steps && phase == RunPhase::failed && state.error.is_object()) {
-    const Error error = titled_error(titles, Error::from_json(state.error));
+    const Error error = Error::from_json(state.error);
     page += failure_section(
         {state, facts.row.id, error, phase, LogFile(), facts.now, facts.state_option});
   }
@@ -284,7 +280,7 @@ std::string status_page(const RunState& state, const RunFacts& facts, bool confi
   style.width = width;
   Card next(style, facts.state_option);
   const Suggestions steps = steps_for_operator(state, facts, confirms);
-  next.next(steps, titles, true);
+  next.next(steps, state, true);
   return plain_text(page + (steps.empty() ? "" : "\n") + next.take());
 }
 

@@ -7,10 +7,10 @@
 #include <map>
 #include <set>
 
-#include "engine/advice/titled_text.h"
 #include "engine/base/duration.h"
 #include "engine/base/path.h"
 #include "engine/journal/loops/tolerated_items.h"
+#include "engine/journal/shown_step.h"
 #include "engine/journal/waits/suspended_waits.h"
 #include "engine/view/answered_question.h"
 #include "engine/view/errors/stop_reason.h"
@@ -24,7 +24,7 @@ namespace {
 constexpr std::size_t kItemsShown = 12;
 
 std::string step_remark(const RunState& run, const StepState& step, State state,
-                        const StepTitles& titles, std::string_view stated) {
+                        std::string_view stated) {
   if (state == State::waiting || (state == State::running && !step.waiting_for.empty())) {
     return one_line(step.waiting_for.text()) +
            (step.waiting_until == 0 ? "" : " until " + date_and_time(step.waiting_until));
@@ -36,7 +36,7 @@ std::string step_remark(const RunState& run, const StepState& step, State state,
   }
   std::string text;
   if (!step.value.empty()) {
-    const Json error = titled_error(titles, step.value.parse());
+    const Json error = step.value.parse();
     const std::string message = one_line(string_field(error, "message"), 400);
     const bool is_stated =
         !message.empty() && !step.handled && stated.find(message + "\n") != std::string_view::npos;
@@ -53,7 +53,7 @@ std::string step_remark(const RunState& run, const StepState& step, State state,
 }
 
 std::string step_line(const RunState& run, const StepState& step, const RunFacts& facts,
-                      const StepTitles& titles, std::string_view stated) {
+                      std::string_view stated) {
   const State state = step_state_now(step, facts.driver != 0);
   const auto suspension = suspension_of(run, step);
   const Timestamp started = suspension ? suspension->since : step.started_time;
@@ -63,14 +63,13 @@ std::string step_line(const RunState& run, const StepState& step, const RunFacts
   } else if (state == State::running || state == State::waiting) {
     time = format_duration(std::chrono::milliseconds(facts.now - started));
   }
-  std::string line = fmt::format("  {:<11} {}", state_name(state), titles.shown(step.path));
+  std::string line = fmt::format("  {:<11} {}", state_name(state), shown_step(run, step.path));
   if (step.attempts > 1 && step.kind != Kind::gate && !suspension) {
     line += fmt::format("  attempt {}", step.attempts);
   }
   line += time.empty() ? "" : "  " + time;
   const std::string answered = facts.lost_events.empty() ? answered_text(run, step) : "";
-  const std::string remark =
-      answered.empty() ? step_remark(run, step, state, titles, stated) : answered;
+  const std::string remark = answered.empty() ? step_remark(run, step, state, stated) : answered;
   return line + (remark.empty() ? "" : "  " + remark) + "\n";
 }
 
@@ -110,8 +109,7 @@ bool is_withdrawn_group(const RunState& state, const StepState& step) {
 
 }  // namespace
 
-std::string step_table(const RunState& state, const RunFacts& facts, const StepTitles& titles,
-                       std::string_view stated) {
+std::string step_table(const RunState& state, const RunFacts& facts, std::string_view stated) {
   std::map<std::string, std::size_t> large = finished_items(state);
   std::erase_if(large,
                 [&](const auto& entry) { return facts.all_steps || entry.second <= kItemsShown; });
@@ -123,10 +121,10 @@ std::string step_table(const RunState& state, const RunFacts& facts, const StepT
     }
     const StepState* item = folded_item(state, step, large);
     if (item == nullptr) {
-      text += step_line(state, step, facts, titles, stated);
+      text += step_line(state, step, facts, stated);
     } else if (const std::string loop(parent_path(item->path)); said.insert(loop).second) {
-      text += fmt::format("  {:<11} {}/*  {} items (--all lists them)\n", "ok", titles.shown(loop),
-                          large[loop]);
+      text += fmt::format("  {:<11} {}/*  {} items (--all lists them)\n", "ok",
+                          shown_step(state, loop), large[loop]);
     }
   }
   return text;

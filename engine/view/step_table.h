@@ -4,14 +4,13 @@
 #include <string>
 #include <string_view>
 
-#include "engine/journal/step_titles.h"
+#include "engine/journal/run_state.h"
 #include "engine/view/run_page.h"
 
 namespace runbook {
 
 /// Returns a line for each step; the finished items of a large loop are one line. A step omits the
 /// message of its error if `stated`, the text above the lines, has it.
-std::string step_table(const RunState& state, const RunFacts& facts, const StepTitles& titles,
-                       std::string_view stated = {});
+std::string step_table(const RunState& state, const RunFacts& facts, std::string_view stated = {});
 
 }  // namespace runbook

@@ -10,13 +10,13 @@
 #include "engine/advice/repeat_from.h"
 #include "engine/advice/repetition_risks.h"
 #include "engine/advice/suggested_commands.h"
-#include "engine/advice/titled_text.h"
 #include "engine/base/duration.h"
 #include "engine/base/path.h"
 #include "engine/journal/given_up.h"
 #include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/replaced_calls.h"
+#include "engine/journal/shown_step.h"
 #include "engine/journal/signed_nonce.h"
 #include "engine/journal/undo_order.h"
 #include "engine/view/answered_question.h"
@@ -84,9 +84,9 @@ std::string recovery_text(const RunState& state, const event::CallEnded& call) {
 /// Says one event; what it says is kept until it is taken.
 class Wording {
  public:
-  Wording(const RunState& state, const StateOption& state_option, const StepTitles& titles,
-          const std::string& run, std::unordered_map<std::string, Timestamp>& started)
-      : state_(state), state_option_(state_option), titles_(titles), run_(run), started_(started) {}
+  Wording(const RunState& state, const StateOption& state_option, const std::string& run,
+          std::unordered_map<std::string, Timestamp>& started)
+      : state_(state), state_option_(state_option), run_(run), started_(started) {}
 
   void show(const Event& /*event*/, const event::RunCreated& /*created*/) {}
   void show(const Event& /*event*/, const event::SessionStarted& started) {
@@ -107,11 +107,12 @@ class Wording {
                           next.front().has("--retry-failed") ||
                           (ended.state != RunPhase::unknown && next.front().has("--limit")));
     if (resume_is_vain) {
-      text += fmt::format(" next=\"{}\"", state_option_.render(next.front(), titles_));
+      text +=
+          fmt::format(" next=\"{}\"", state_option_.render(with_shown_steps(next.front(), state_)));
     } else if (!for_good && !is_ended_next(state_, ended.error)) {
       const Suggestion resume = with_kept_options(
           {undo_has_begun(state_) ? "undo" : "resume", run_}, kept_options(state_, run_));
-      text += fmt::format(" resume=\"{}\"", state_option_.render(resume, titles_));
+      text += fmt::format(" resume=\"{}\"", state_option_.render(resume));
     }
     line("end", text);
   }
@@ -120,7 +121,7 @@ class Wording {
     if (rewound.kind == "retry") {
       return;  // --retry-failed reopens the steps around an item, whose start is shown anyway
     }
-    const std::string to = titles_.shown(rewound.to);
+    const std::string to = shown_step(state_, rewound.to);
     std::string text = to;
     if (rewound.kind == "question") {
       text += ": " + one_line(rewound.reason);
@@ -131,25 +132,26 @@ class Wording {
     const bool is_repeated = event.attempt > 1 && started.kind != Kind::gate;
     started_[event.step] = event.time;
     line("running",
-         is_repeated ? fmt::format("{} (attempt {})", title(event), event.attempt) : title(event),
+         is_repeated ? fmt::format("{} (attempt {})", step_name(event), event.attempt)
+                     : step_name(event),
          Color::busy);
   }
   void show(const Event& event, const event::StepFinished& finished) {
-    std::string text = title(event);
+    std::string text = step_name(event);
     if (const auto start = started_.find(event.step); start != started_.end()) {
       text += " " + format_duration(std::chrono::milliseconds(event.time - start->second));
       started_.erase(start);
     }
     if (!has_result(finished.state) && !finished.value.empty()) {
-      text += " " + error_text(with_short_command(titled_error(titles_, finished.value.parse())));
+      text += " " + error_text(with_short_command(finished.value.parse()));
     }
     line(label(finished.state), text, state_color(finished.state));
   }
   void show(const Event& event, const event::StepRetrying& retrying) {
     line("retry",
-         fmt::format("{} in {}: {}", title(event),
+         fmt::format("{} in {}: {}", step_name(event),
                      format_duration(std::chrono::milliseconds(retrying.delay_ms)),
-                     error_text(titled_error(titles_, retrying.error))),
+                     error_text(retrying.error)),
          Color::wait);
   }
   void show(const Event& event, const event::StepWaiting& waiting) {
@@ -157,7 +159,7 @@ class Wording {
     if (waiting.why.empty() && known != nullptr && !only_waits(known->kind)) {
       return;  // it goes on
     }
-    std::string text = title(event);
+    std::string text = step_name(event);
     if (!waiting.why.empty()) {
       text += " " + one_line(waiting.why);
     }
@@ -170,42 +172,43 @@ class Wording {
   void show(const Event& event, const event::StepMarked& marked) {
     started_.erase(event.step);
     line("marked", marked.renamed_from.empty()
-                       ? fmt::format("{} {}: {}", title(event), state_name(marked.state),
+                       ? fmt::format("{} {}: {}", step_name(event), state_name(marked.state),
                                      one_line(marked.reason))
-                       : fmt::format("{} was renamed from {}", title(event),
-                                     titles_.shown(marked.renamed_from)));
+                       : fmt::format("{} was renamed from {}", step_name(event),
+                                     shown_step(state_, marked.renamed_from)));
   }
   void show(const Event& event, const event::StepSkipped& skipped) {
     started_.erase(event.step);
-    line("skipped", fmt::format("{} {}", title(event), one_line(skipped.reason)));
+    line("skipped", fmt::format("{} {}", step_name(event), one_line(skipped.reason)));
   }
   void show(const Event& /*event*/, const event::CallBegun& /*call*/) {}
   void show(const Event& /*event*/, const event::CallAmended& /*call*/) {}
   void show(const Event& event, const event::CallMarked& marked) {
     line("marked",
-         fmt::format("{}: the interrupted call {}: {}", title(event),
+         fmt::format("{}: the interrupted call {}: {}", step_name(event),
                      marked.done ? "took effect" : "did not finish", one_line(marked.reason)));
   }
   void show(const Event& event, const event::CallEnded& call) {
     if (call.settled == "probe" && call.error.is_null() && started_.contains(event.step)) {
       // The attempt is still running, so no session was interrupted.
       line("recovered",
-           title(event) + ": the call failed or timed out, but there is nothing left for it to do");
+           step_name(event) +
+               ": the call failed or timed out, but there is nothing left for it to do");
     } else if (!call.settled.empty()) {
-      line("recovered",
-           fmt::format("{}: the interrupted call {}", title(event), recovery_text(state_, call)));
+      line("recovered", fmt::format("{}: the interrupted call {}", step_name(event),
+                                    recovery_text(state_, call)));
     }
   }
   void show(const Event& event, const event::ValueRecorded& value) {
     if (records::kTolerated.read(value).value_or(0) != 0) {
-      line("tolerated", title(event) + " failed within max_failures", Color::wait);
+      line("tolerated", step_name(event) + " failed within max_failures", Color::wait);
     }
   }
   void show(const Event& event, const event::GateOpened& /*gate*/) {
-    line("gate", title(event), Color::wait);
+    line("gate", step_name(event), Color::wait);
   }
   void show(const Event& event, const event::AnswerRecorded& answer) {
-    line(answer.verdict, fmt::format("{} by {}", title(event), answerer_text(answer)));
+    line(answer.verdict, fmt::format("{} by {}", step_name(event), answerer_text(answer)));
   }
   void show(const Event& /*event*/, const event::CancelRequested& cancel) {
     line("cancel",
@@ -240,7 +243,7 @@ class Wording {
   std::optional<Transition> said;
 
  private:
-  std::string title(const Event& event) const { return titles_.shown(event.step); }
+  std::string step_name(const Event& event) const { return shown_step(state_, event.step); }
 
   void line(std::string_view what, std::string text, Color color = Color::none) {
     said = Transition{std::string(what), std::move(text), color};
@@ -248,7 +251,6 @@ class Wording {
 
   const RunState& state_;
   const StateOption& state_option_;
-  const StepTitles& titles_;
   const std::string& run_;
   std::unordered_map<std::string, Timestamp>& started_;
 };
@@ -266,7 +268,7 @@ std::string error_text(const Json& error) {
 }
 
 std::optional<Transition> Transitions::of(const Event& event, const RunState& state) {
-  Wording wording(state, state_option_, titles_, run_, started_);
+  Wording wording(state, state_option_, run_, started_);
   std::visit([&](const auto& payload) { wording.show(event, payload); }, event.payload);
   return std::move(wording.said);
 }

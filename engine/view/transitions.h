@@ -10,7 +10,6 @@
 
 #include "engine/advice/suggested_commands.h"
 #include "engine/journal/run_state.h"
-#include "engine/journal/step_titles.h"
 #include "engine/view/style.h"
 
 namespace runbook {
@@ -29,10 +28,7 @@ struct RunningSteps {
 
 class Transitions {
  public:
-  /// `titles` must outlive it.
-  Transitions(StateOption state_option, const StepTitles& titles)
-      : state_option_(std::move(state_option)), titles_(titles) {}
-  const StepTitles& titles() const { return titles_; }
+  explicit Transitions(StateOption state_option) : state_option_(std::move(state_option)) {}
   void begun(const std::string& run) { run_ = run; }
   /// Returns what the event says to a person; nullopt if it says nothing. `state` may be ahead of
   /// it.
@@ -42,7 +38,6 @@ class Transitions {
 
  private:
   StateOption state_option_;
-  const StepTitles& titles_;
   std::string run_;
   std::unordered_map<std::string, Timestamp> started_;
 };

@@ -6,7 +6,6 @@
 #include <cctype>
 #include <utility>
 
-#include "engine/advice/titled_text.h"
 #include "engine/base/advice_text.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/io/terminal/terminal_input.h"
@@ -175,14 +174,6 @@ Task<std::optional<std::string>> View::ask(Loop& loop, Prompt prompt, CancelPtr 
   for (const CommandLine& command : prompt.commands) {
     std::ranges::replace(prompt.lines, "  " + line_text(command),
                          "  " + prompt_state_.line(command));
-  }
-  for (std::string& line : prompt.lines) {  // indented lines may be the recipe's own text
-    if (!line.starts_with(' ')) {
-      line = titled_message(titles_, line, &line == prompt.lines.data() ? prompt.step : "");
-    }
-  }
-  for (Prompt::Choice& choice : prompt.choices) {
-    choice.meaning = titled_message(titles_, choice.meaning);
   }
   std::shared_ptr<Latch> asking = asking_.lock();
   if (!asking) {

@@ -13,7 +13,6 @@
 #include "engine/base/clock.h"
 #include "engine/journal/expected_steps.h"
 #include "engine/journal/run_observer.h"
-#include "engine/journal/step_titles.h"
 #include "engine/journal/stops/open_conflicts.h"
 #include "engine/view/style.h"
 #include "engine/view/text_stream.h"
@@ -69,8 +68,6 @@ class View : public RunObserver {
  protected:
   /// Prints sanitized lines of output on stderr.
   virtual void print_output(std::string_view lines) = 0;
-
-  StepTitles titles_;  ///< event() must keep it up to date
 
  private:
   Task<void> print_log(Loop& loop, std::string log, CancelPtr cancel);

@@ -11,7 +11,7 @@
 #include "engine/base/error.h"
 #include "engine/cli/shared/steering_command.h"
 #include "engine/journal/load.h"
-#include "engine/journal/step_titles.h"
+#include "engine/journal/shown_step.h"
 #include "engine/journal/waits/suspended_waits.h"
 
 namespace runbook {
@@ -39,9 +39,8 @@ void select_open_question(SteeringCommand& command, Timestamp now) {
                                             continuation(state, command.row.id).line()));
   }
   if (open.size() > 1) {
-    const StepTitles titles(state);
     for (std::string& path : open) {
-      path = titles.shown(path);
+      path = shown_step(state, path);
     }
     throw Error(Code::usage,
                 fmt::format("several steps are waiting for an answer: {}", fmt::join(open, ", ")),

@@ -5,13 +5,13 @@
 
 #include "engine/cli/shared/cluster_options.h"
 #include "engine/cli/shared/cluster_session.h"
+#include "engine/cli/shared/named_step.h"
 #include "engine/cli/shared/notifier.h"
 #include "engine/cli/shared/operator_secrets.h"
 #include "engine/cli/shared/profile.h"
 #include "engine/cli/shared/run_facts.h"
 #include "engine/cli/shared/session.h"
 #include "engine/cli/shared/steering_command.h"
-#include "engine/cli/shared/typed_titles.h"
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/load.h"
 #include "engine/journal/submission.h"
@@ -125,7 +125,7 @@ int cancel_notifying(Context& context, Notifier& notifier) {
     return 0;
   }
   RunOptions options = session_options(context.arguments, command.project);
-  resolve_step_titles(options, context, *command.store, &command.row);
+  restore_undo_paths(options, *command.store, command.row.id);
   options.force = force;
   options.seen = sends_request ? 0 : command.instruction.seen;  // a request checks it itself
   go_on_with(options, command.project, *command.store, command.row);

@@ -18,7 +18,6 @@
 #include "engine/cli/shared/terminal.h"
 #include "engine/module/module.h"
 #include "engine/recipe/catalogue.h"
-#include "engine/recipe/titles_file.h"
 #include "engine/testing/test_module.h"
 #include "engine/view/github_command.h"
 
@@ -176,12 +175,7 @@ int check(Context& context) {
     std::ranges::stable_sort(
         mistakes, {}, [](const Mistake& one) { return std::tie(one.file, one.line, one.column); });
   }
-  std::set<std::string> warnings = recipe_checker.warnings();
-  for (const fs::path& recipe : recipes) {
-    const TitlesFile titles = read_titles_file(project.root, recipe_name(project, recipe));
-    warnings.insert(titles.warnings.begin(), titles.warnings.end());
-  }
-  for (const std::string& warning : warnings) {
+  for (const std::string& warning : recipe_checker.warnings()) {
     context.warn("check_setup", plain_text(warning));
   }
   print(context, mistakes, recipe_checker.step_warnings(), recipes.size());

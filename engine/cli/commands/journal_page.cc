@@ -8,6 +8,7 @@
 #include "engine/base/secrets/url_logins.h"
 #include "engine/base/text/value_outline.h"
 #include "engine/journal/loops/tolerated_items.h"
+#include "engine/journal/shown_step.h"
 #include "engine/operator/typed_answer.h"
 #include "engine/recipe/parameter_messages.h"
 #include "engine/step/loops/item_limit.h"
@@ -92,17 +93,11 @@ std::string question_text(const Question& question) {
   return fmt::format("\nQuestion\n{}{}{}", text, text.empty() ? "" : "\n", aligned(rows, "  "));
 }
 
-/// Returns "TITLE  (name: NAME)", or only the name of a step without a title.
-std::string title_and_name(const StepTitles& titles, const std::string& path) {
-  const std::string title = titles.shown(path);
-  return title == path ? path : fmt::format("{}  (name: {})", title, path);
-}
-
-std::string approval_lines(const RunState& state, const StepTitles& titles) {
+std::string approval_lines(const RunState& state) {
   Rows rows;
   for (const StepState& step : state.steps) {
     if (std::string text = approval_text(state, step); !text.empty()) {
-      rows.emplace_back(titles.shown(step.path), std::move(text));
+      rows.emplace_back(shown_step(state, step.path), std::move(text));
     }
   }
   return rows.empty() ? "" : "\nApprovals\n" + aligned(rows, "  ");
@@ -142,22 +137,20 @@ std::string journal_page(const RunState& state, const RunRow& row, bool driven) 
   for (const std::string& note : state.notes) {
     page += "\nNote\n" + plain_text(note) + "\n";
   }
-  const StepTitles titles(state);
-  page += approval_lines(state, titles);
+  page += approval_lines(state);
   lines.clear();
   for (const StepState& step : state.steps) {
     lines += step.is_moved
                  ? ""
                  : fmt::format("  {:<11} {}{}\n", state_name(step_state_now(step, driven)),
-                               title_and_name(titles, step.path),
+                               shown_step(state, step.path),
                                is_tolerated(state, step) ? "  (tolerated)" : "");
   }
   return plain_text(page + (lines.empty() ? "" : "\nSteps\n" + lines));
 }
 
-std::string journal_page(const RunState& state, const StepState& step, const StepTitles& titles,
-                         bool driven) {
-  std::string page = fmt::format("{}  {}\n", title_and_name(titles, step.path),
+std::string journal_page(const RunState& state, const StepState& step, bool driven) {
+  std::string page = fmt::format("{}  {}\n", shown_step(state, step.path),
                                  state_name(step_state_now(step, driven)));
   Rows rows = {{"kind", std::string(kind_name(step.kind))},
                {"attempts", std::to_string(step.attempts)}};

@@ -4,7 +4,6 @@
 #include <string>
 
 #include "engine/journal/run_state.h"
-#include "engine/journal/step_titles.h"
 #include "engine/store/store.h"
 
 namespace runbook {
@@ -12,7 +11,6 @@ namespace runbook {
 /// Returns the page of a run. `driven`: somebody drives it now.
 std::string journal_page(const RunState& state, const RunRow& row, bool driven);
 /// Returns the page of one of its steps. Throws Error(journal_corrupt) if its result is not JSON.
-std::string journal_page(const RunState& state, const StepState& step, const StepTitles& titles,
-                         bool driven);
+std::string journal_page(const RunState& state, const StepState& step, bool driven);
 
 }  // namespace runbook

@@ -9,6 +9,7 @@
 
 #include "engine/base/error.h"
 #include "engine/journal/fold.h"
+#include "engine/journal/shown_step.h"
 #include "engine/step/step_log.h"
 #include "engine/view/text_width.h"
 
@@ -78,12 +79,8 @@ void LogFollower::look() {
 
 // The chain is checked by whoever drives the run; a look that folds only what is new stays cheap.
 void LogFollower::read_events() {
-  const Sequence known = state_.last;
-  store_.read_events(run_, known,
+  store_.read_events(run_, state_.last,
                      [this](StoredEvent& stored) { apply(state_, decode(std::move(stored))); });
-  if (state_.last != known) {
-    titles_ = StepTitles(state_);
-  }
 }
 
 bool LogFollower::is_wanted(const StepState& step) const {
@@ -112,7 +109,7 @@ void LogFollower::print_rest(const StepState& step, Log& log) {
   for (std::string lines = read_lines(file, rest); !lines.empty(); lines = read_lines(file, rest)) {
     log.printed += lines.size();
     std::string heading =
-        fmt::format("== {} (attempt {})\n", titles_.shown(step.path), log.attempt);
+        fmt::format("== {} (attempt {})\n", shown_step(state_, step.path), log.attempt);
     if (heading != last_heading_) {
       out_.write(heading);
       last_heading_ = std::move(heading);

@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "engine/journal/run_state.h"
-#include "engine/journal/step_titles.h"
 #include "engine/store/store.h"
 #include "engine/view/text_stream.h"
 
@@ -48,7 +47,6 @@ class LogFollower {
   std::string path_;
   TextStream& out_;
   RunState state_;
-  StepTitles titles_;
   std::map<std::uint32_t, std::vector<Log>> printed_;  ///< by the step's index, then by attempt
   std::string last_heading_;
   bool begun_ = false;

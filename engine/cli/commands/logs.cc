@@ -14,9 +14,8 @@
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/named_step.h"
 #include "engine/cli/shared/run_facts.h"
-#include "engine/cli/shared/typed_titles.h"
 #include "engine/journal/load.h"
-#include "engine/journal/step_titles.h"
+#include "engine/journal/shown_step.h"
 #include "engine/journal/submission.h"
 #include "engine/step/step_log.h"
 
@@ -34,7 +33,7 @@ fs::path log_of(const fs::path& logs, const StepState& step, std::uint32_t attem
 }
 
 std::uint32_t wanted_attempt(const Arguments& arguments, const StepState& step,
-                             const std::string& title) {
+                             const std::string& name) {
   if (!arguments.has("attempt")) {
     return step.attempts;
   }
@@ -42,7 +41,7 @@ std::uint32_t wanted_attempt(const Arguments& arguments, const StepState& step,
   const unsigned long attempt = std::strtoul(text.c_str(), nullptr, 10);
   if (attempt == 0 || attempt > step.attempts) {
     throw Error(Code::usage,
-                fmt::format("{} has {} {}; there is no attempt \"{}\"", title, step.attempts,
+                fmt::format("{} has {} {}; there is no attempt \"{}\"", name, step.attempts,
                             step.attempts == 1 ? "attempt" : "attempts", text));
   }
   return static_cast<std::uint32_t>(attempt);
@@ -57,14 +56,14 @@ bool is_there(const fs::path& log) {
 /// For an attempt without a log: names the latest earlier attempt that has one. Returns false if
 /// there is none.
 bool name_earlier_log(Context& context, const std::string& run, const fs::path& logs,
-                      const StepState& step, const std::string& title, std::uint32_t attempt) {
+                      const StepState& step, const std::string& name, std::uint32_t attempt) {
   for (std::uint32_t earlier = attempt; earlier-- > 1;) {
     if (is_there(log_of(logs, step, earlier))) {
       context.err.write(
           fmt::format("{} printed nothing in attempt {}. To see the output of attempt {}: {}\n",
-                      title, attempt, earlier,
+                      name, attempt, earlier,
                       context.state_option.line(
-                          {"logs", run, {{fmt::format("--attempt {}", earlier)}}, title})));
+                          {"logs", run, {{fmt::format("--attempt {}", earlier)}}, name})));
       return true;
     }
   }
@@ -73,16 +72,16 @@ bool name_earlier_log(Context& context, const std::string& run, const fs::path& 
 
 /// The log of the newest attempt of each step that wrote one.
 void print_all(Context& context, const std::string& run, const fs::path& logs,
-               const std::vector<const StepState*>& steps, const StepTitles& titles) {
+               const std::vector<const StepState*>& steps, const RunState& state) {
   bool printed = false;
   for (const StepState* step : steps) {
-    const std::string title = titles.shown(step->path);
+    const std::string name = shown_step(state, step->path);
     const fs::path file = log_of(logs, *step, step->attempts);
     if (is_there(file)) {
       printed = true;
-      context.out.write(fmt::format("== {} (attempt {})\n", title, step->attempts));
+      context.out.write(fmt::format("== {} (attempt {})\n", name, step->attempts));
       print_log(context.out, file);
-    } else if (name_earlier_log(context, run, logs, *step, title, step->attempts)) {
+    } else if (name_earlier_log(context, run, logs, *step, name, step->attempts)) {
       printed = true;
     }
   }
@@ -92,13 +91,13 @@ void print_all(Context& context, const std::string& run, const fs::path& logs,
 }
 
 void print_one(Context& context, const std::string& run, const fs::path& logs,
-               const StepState& step, const std::string& title) {
-  const std::uint32_t attempt = wanted_attempt(context.arguments, step, title);
+               const StepState& step, const std::string& name) {
+  const std::uint32_t attempt = wanted_attempt(context.arguments, step, name);
   const fs::path file = log_of(logs, step, attempt);
   if (is_there(file)) {
     print_log(context.out, file);
-  } else if (!name_earlier_log(context, run, logs, step, title, attempt)) {
-    context.err.write(fmt::format("{} printed nothing in that attempt\n", title));
+  } else if (!name_earlier_log(context, run, logs, step, name, attempt)) {
+    context.err.write(fmt::format("{} printed nothing in that attempt\n", name));
   }
 }
 
@@ -177,7 +176,7 @@ int logs(Context& context) {
     if (arguments.has("attempt")) {
       refuse_attempt(arguments, what.row.id, what.step);
     }
-    what.step = step_path_of(what.step, state);
+    what.step = recorded_step(state, what.step);
     if (has_step_meant(state, what.step)) {
       if (const auto steps = steps_meant(state, what.step); steps.size() == 1) {
         what.step = steps.front()->path;
@@ -199,7 +198,7 @@ int logs(Context& context) {
   } else if (arguments.has("attempt")) {
     refuse_attempt(arguments, what.row.id, what.step);
   } else {
-    print_all(context, what.row.id, folder, steps, StepTitles(state));
+    print_all(context, what.row.id, folder, steps, state);
   }
   return 0;
 }

@@ -105,7 +105,7 @@ std::string outline_lines(const RecipeOutline& outline, std::size_t columns) {
                          ? "\nNo steps were found in the source.\n"
                          : "\nSteps in the source; conditions and loops decide which of them run\n";
   for (const RecipeOutline::Step& step : outline.steps) {
-    page += fmt::format("  {}{}{}\n", one_line(step.title, 1000),
+    page += fmt::format("  {}{}{}\n", one_line(step.path, 1000),
                         step.function == "step" ? "" : "  (" + step.function + ")",
                         last_segment(step.path) == "…" ? "  named at " + one_line(step.site) : "");
   }

@@ -19,6 +19,7 @@
 #include "engine/cli/shared/confirmation.h"
 #include "engine/cli/shared/dry_run.h"
 #include "engine/cli/shared/if_head.h"
+#include "engine/cli/shared/named_step.h"
 #include "engine/cli/shared/notifier.h"
 #include "engine/cli/shared/recorded_run.h"
 #include "engine/cli/shared/repeated_calls.h"
@@ -29,7 +30,6 @@
 #include "engine/cli/shared/state_warnings.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/cli/shared/typed_steps.h"
-#include "engine/cli/shared/typed_titles.h"
 #include "engine/cli/start/changed_parameter_prompt.h"
 #include "engine/cli/start/old_commit_prompt.h"
 #include "engine/cli/start/other_checkout.h"
@@ -244,7 +244,7 @@ int resume_notifying(Context& context, Notifier& notifier) {
   const RunRow row = run_to_resume(context, project, *store, passed_over);
   options.seen = expected_head(context.arguments, row);
   require_head(*store, row.id, options.seen);  // checked again under the lock
-  resolve_step_titles(options, context, *store, &row);
+  restore_undo_paths(options, *store, row.id);
   if (!is_unfinished(row) && !(options.from.empty() && options.rerun.empty())) {
     const RunCommand command =
         options.from.empty() ? resume_command_for(options.rerun) : RunCommand::rewind;

@@ -18,10 +18,9 @@
 #include "engine/cli/shared/session.h"
 #include "engine/cli/shared/state_folder.h"
 #include "engine/cli/shared/steering_command.h"
-#include "engine/cli/shared/typed_titles.h"
 #include "engine/journal/load.h"
 #include "engine/journal/permitted_commands.h"
-#include "engine/journal/step_titles.h"
+#include "engine/journal/shown_step.h"
 #include "engine/operator/typed_secrets.h"
 #include "engine/session/mocked_run.h"
 #include "engine/session/run_rewind.h"
@@ -54,13 +53,14 @@ int rewind(Context& context) {
   const RunState state = read_run_state(*store, row.id);
   require_permitted(state, row.id, RunCommand::rewind);
   check_mocks(*store, row.id, arguments.has("mocks"), "rewind", {{"--to", arguments.text("to")}});
-  event::RunRewound rewound = rewind_event(state, row.id, step_path_of(arguments.text("to"), state),
-                                           reason_typed(context, project, *store, row.id, state));
+  event::RunRewound rewound =
+      rewind_event(state, row.id, recorded_step(state, arguments.text("to")),
+                   reason_typed(context, project, *store, row.id, state));
   show_secret_names(context, project, row.id, state);
   context.err.write(rewind_plan_text(state, row.id, rewound));
   const RepetitionRisks risks = repetition_risks(state, Suggestion().with("--to", rewound.to));
   for (const std::string& reason : risks.reasons) {
-    context.err.write(caution_line(context, state, reason));
+    context.err.write(caution_line(context, reason));
   }
   if (!is_confirmed(context, "Rewind?")) {
     context.err.write("Nothing was changed.\n");

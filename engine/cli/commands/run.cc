@@ -9,7 +9,6 @@
 
 #include "engine/advice/next_commands.h"
 #include "engine/advice/repeating_commands.h"
-#include "engine/advice/titled_text.h"
 #include "engine/base/advice_text.h"
 #include "engine/base/error.h"
 #include "engine/base/text/shown_text.h"
@@ -29,14 +28,12 @@
 #include "engine/cli/shared/state_warnings.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/cli/shared/typed_steps.h"
-#include "engine/cli/shared/typed_titles.h"
 #include "engine/cli/start/once_for.h"
 #include "engine/cli/start/outdated_run.h"
 #include "engine/cli/start/restart.h"
 #include "engine/cli/start/run_start.h"
 #include "engine/journal/load.h"
 #include "engine/journal/open_call.h"
-#include "engine/journal/step_titles.h"
 #include "engine/recipe/project_store.h"
 #include "engine/session/admission.h"
 #include "engine/session/opened_run.h"
@@ -84,8 +81,7 @@ Choice ask_what_to_do(Context& context, const RunFacts& facts, const RunState& s
                       const RunOptions& resumed, const std::optional<Error>& refusal,
                       bool can_restart) {
   const std::string payments = open_payments_text(state);
-  const std::string repeats =
-      titled_message(StepTitles(state), new_run_repeats(state, "A new run may repeat "));
+  const std::string repeats = new_run_repeats(state, "A new run may repeat ");
   const std::string resume = context.state_option.line(
       repeated_command(typed_invocation(resumed, declared_parameters(context.modules, resumed))));
   const std::string question = fmt::format(
@@ -195,7 +191,6 @@ int run_notifying(Context& context, Notifier& notifier) {
   reject_forgotten_database(context, project, options.recipe);
   make_state_folder(project.state);
   const std::unique_ptr<Store> store = open_store(project, OpenMode::create);
-  resolve_step_titles(options, context, *store);
   check_typed_steps(context, *store, options);
   check_shared_start(context, project, *store, options);
   if (arguments.has("schedule")) {

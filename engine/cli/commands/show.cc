@@ -18,7 +18,6 @@
 #include "engine/cli/shared/terminal.h"
 #include "engine/journal/events/event_line.h"
 #include "engine/journal/load.h"
-#include "engine/journal/step_titles.h"
 #include "engine/module/module.h"
 #include "engine/session/run_search.h"
 
@@ -51,14 +50,13 @@ int show_run(Context& context, const Project& project, Store& store, const std::
          : context.out.write(journal_page(state, row, driven));
     return 0;
   }
-  const StepTitles titles(state);
   std::string_view gap;
   for (const StepState* step : steps_meant(state, step_text)) {
     if (json) {
       print_events(context, store, row.id, step->path);
     } else {
       context.out.write(gap);
-      context.out.write(journal_page(state, *step, titles, driven));
+      context.out.write(journal_page(state, *step, driven));
       gap = "\n";
     }
   }

@@ -9,19 +9,19 @@
 #include "engine/cli/shared/confirmation.h"
 #include "engine/cli/shared/dry_run.h"
 #include "engine/cli/shared/if_head.h"
+#include "engine/cli/shared/named_step.h"
 #include "engine/cli/shared/notifier.h"
 #include "engine/cli/shared/repeated_calls.h"
 #include "engine/cli/shared/run_facts.h"
 #include "engine/cli/shared/secret_names.h"
 #include "engine/cli/shared/session.h"
 #include "engine/cli/shared/steering_command.h"
-#include "engine/cli/shared/typed_titles.h"
 #include "engine/cli/start/other_checkout.h"
 #include "engine/cli/start/other_runs.h"
 #include "engine/journal/history.h"
 #include "engine/journal/load.h"
+#include "engine/journal/shown_step.h"
 #include "engine/journal/side_effects.h"
-#include "engine/journal/step_titles.h"
 #include "engine/journal/undo_order.h"
 #include "engine/journal/waits/open_requests.h"
 #include "engine/session/mocked_run.h"
@@ -45,14 +45,13 @@ std::string open_call_lines(const RunState& state) {
 
 std::string plan_text(const RunState& state, const RunOptions& options) {
   const std::vector<std::string>& except = options.except;
-  const StepTitles titles(state);
   std::string text = "Steps to undo, in this order:\n";
   for (const UndoTarget& target : pending_undos(state, options.include_failed)) {
     const bool left = std::ranges::find(except, target.step->path) != except.end();
     const std::string result = target.record == nullptr
                                    ? "did not finish: its undo function receives nil"
                                    : result_text(*target.record);
-    text += fmt::format("  {}{}{}\n", titles.shown(target.step->path),
+    text += fmt::format("  {}{}{}\n", shown_step(state, target.step->path),
                         left ? "  (excluded by --except)" : "",
                         result == "nil" ? "" : "\n      " + result);
   }
@@ -106,7 +105,7 @@ int undo_notifying(Context& context, Notifier& notifier) {
   check_mocks(*store, row.id, arguments.has("mocks"), "undo");
   refuse_driven(*store, row.id);
   options.seen = expected_head(arguments, row);
-  resolve_step_titles(options, context, *store, &row);
+  restore_undo_paths(options, *store, row.id);
   const RunState state = read_run_state(*store, row.id);
   show_secret_names(context, project, row.id, state);
   const std::string remainder = undo_preview_text(

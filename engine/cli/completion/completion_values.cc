@@ -13,10 +13,9 @@
 #include "engine/cli/reference/primitives.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/run_facts.h"
-#include "engine/cli/shared/typed_titles.h"
 #include "engine/journal/load.h"
 #include "engine/journal/shared_rows.h"
-#include "engine/journal/step_titles.h"
+#include "engine/journal/shown_step.h"
 #include "engine/module/module.h"
 #include "engine/operator/typed_answer.h"
 #include "engine/recipe/catalogue.h"
@@ -68,10 +67,9 @@ Candidates steps(Context& context, const std::string& word) {
   const RunRow row = choose_run_or_recipe(*store, project, run);
   const bool driven = store->driver_of(row.id).pid != 0;
   const RunState state = read_run_state(*store, row.id);
-  const StepTitles titles(state);
   for (const StepState& step : state.steps) {
-    const std::string title = titles.shown(step.path);
-    found.list.push_back({title.starts_with(word) ? title : step.path,
+    const std::string shown = shown_step(state, step.path);
+    found.list.push_back({shown.starts_with(word) ? shown : step.path,
                           std::string(state_name(step_state_now(step, driven)))});
   }
   return found;
@@ -155,7 +153,7 @@ Candidates fields(Context& context, const std::string& word) {
   }
   const RunRow row = choose_run(*store, context.arguments.text("run"));
   const RunState state = read_run_state(*store, row.id);
-  const auto question = state.questions.find(step_path_of(context.arguments.text("step"), state));
+  const auto question = state.questions.find(recorded_step(state, context.arguments.text("step")));
   return question == state.questions.end() ? Candidates()
                                            : settings(question_fields(question->second), word);
 }

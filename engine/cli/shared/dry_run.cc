@@ -2,7 +2,6 @@
 
 #include <fmt/core.h>
 
-#include "engine/advice/titled_text.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/cli/reference/definitions.h"
 #include "engine/cli/shared/profile.h"
@@ -11,10 +10,7 @@
 #include "engine/cli/shared/session.h"
 #include "engine/cli/shared/state_folder.h"
 #include "engine/cli/shared/terminal.h"
-#include "engine/cli/shared/titled_plan.h"
-#include "engine/cli/shared/typed_titles.h"
 #include "engine/cli/start/once_for.h"
-#include "engine/journal/step_titles.h"
 #include "engine/plan/plan_json.h"
 #include "engine/plan/plan_text.h"
 #include "engine/plan/planner.h"
@@ -34,11 +30,9 @@ bool is_output(const Arguments& arguments, std::string_view format) {
 }
 
 /// Returns the error, with the step that has it and the last lines that its command printed.
-std::string plan_failure_text(Error error, const StepTitles& titles,
-                              const StateOption& state_option) {
-  error = titled_error(titles, error);
+std::string plan_failure_text(Error error, const StateOption& state_option) {
   if (!error.path.empty()) {
-    error.message = fmt::format("step \"{}\": {}", titles.shown(error.path), error.message);
+    error.message = fmt::format("step \"{}\": {}", error.path, error.message);
   }
   if (error.detail.is_object()) {
     for (const Json& line : error.detail.value("lines", Json::array())) {
@@ -48,22 +42,25 @@ std::string plan_failure_text(Error error, const StepTitles& titles,
   return error_lines(error, state_option);
 }
 
-void print_plan(Context& context, const Plan& plan) {
+void print_plan(Context& context, Plan plan) {
   const Arguments& arguments = context.arguments;
+  if (!is_output(arguments, "json")) {
+    for (Notice& note : plan.notes) {
+      note.text = context.state_option.text(note.text);
+    }
+  }
   if (is_output(arguments, "json")) {
     context.out.write(json_line(plan_json(plan)));
   } else if (is_output(arguments, "markdown")) {
-    context.out.write(
-        plan_markdown(titled_plan(plan, context.state_option), arguments.has("verbose")));
+    context.out.write(plan_markdown(plan, arguments.has("verbose")));
   } else if (!is_output(arguments, "quiet")) {
     const OutputFormat format =
         context.out.is_terminal() ? OutputFormat::tree : OutputFormat::plain;
-    context.out.write(plan_text(titled_plan(plan, context.state_option),
-                                screen_style(arguments, format), arguments.has("verbose")));
+    context.out.write(plan_text(plan, screen_style(arguments, format), arguments.has("verbose")));
   }
   if (plan.failure && plan.failure->error) {
     context.err.write(plan_failure_text(
-        *plan.failure->error, plan.titles,
+        *plan.failure->error,
         context.state_option.for_run(plan.resumed_run, Continuation::repeat_command)));
   }
 }
@@ -112,7 +109,6 @@ int plan_new_run(Context& context) {
   reject_ambiguous_root(arguments, options);
   const std::unique_ptr<Store> store =
       has_store(project) ? open_store(project, OpenMode::read_only) : make_memory_store();
-  resolve_step_titles(options, context, *store);
   if (const std::optional<RunRow> own = existing_run_for(context, *store, options)) {
     if (static_cast<RunPhase>(own->state) == RunPhase::ok) {
       say_done_for(context, *store, *own);

@@ -1,15 +1,20 @@
 #include "engine/cli/shared/named_step.h"
 
-#include "engine/cli/shared/typed_titles.h"
+#include <algorithm>
+
+#include "engine/base/path.h"
+#include "engine/cli/shared/session.h"
+#include "engine/journal/damaged_run.h"
 #include "engine/journal/rewind.h"
-#include "engine/journal/step_titles.h"
+#include "engine/journal/shown_step.h"
+#include "engine/session/given_answers.h"
 
 namespace runbook {
 
 namespace {
 
 std::vector<const StepState*> find_meant(const RunState& state, const std::string& typed) {
-  const std::string text = step_path_of(typed, state);
+  const std::string text = recorded_step(state, typed);
   if (const StepState* step = state.find_step(text)) {
     return {step};
   }
@@ -22,9 +27,8 @@ std::vector<const StepState*> find_meant(const RunState& state, const std::strin
   if (!found.empty() || text.empty()) {
     return found;
   }
-  const StepTitles titles(state);
   for (const StepState& step : state.steps) {
-    if (step.path.starts_with(text) || titles.shown(step.path).starts_with(typed)) {
+    if (step.path.starts_with(text) || shown_step(state, step.path).starts_with(typed)) {
       found.push_back(&step);
     }
   }
@@ -54,6 +58,23 @@ std::vector<const StepState*> steps_meant(const RunState& state, const std::stri
 
 bool has_step_meant(const RunState& state, const std::string& text) {
   return !find_meant(state, text).empty();
+}
+
+void restore_undo_paths(RunOptions& options, Store& store, const std::string& run) {
+  const auto restored = [&](const std::string& typed) {
+    return is_under(typed, "undo")
+               ? recorded_step(read_intact_run_state(store, run).value_or(RunState()), typed)
+               : typed;
+  };
+  for (auto* list : {&options.approve, &options.rerun, &options.reuse, &options.repeat,
+                     &options.except, &options.as_same, &options.as_new, &options.removed}) {
+    std::ranges::transform(*list, list->begin(), restored);
+  }
+  for (std::string& answer : options.answers) {
+    const std::string step = answered_step(answer);
+    answer.replace(0, step.size(), restored(step));
+  }
+  check_conflict_options(options);
 }
 
 }  // namespace runbook

@@ -5,6 +5,8 @@
 #include <vector>
 
 #include "engine/journal/run_state.h"
+#include "engine/session/run_options.h"
+#include "engine/store/store.h"
 
 namespace runbook {
 
@@ -12,10 +14,12 @@ namespace runbook {
 /// Error(step_not_found).
 const StepState& get_step(const RunState& state, const std::string& path);
 /// Returns the steps that were meant, for commands that only look: the one with this path, else all
-/// that lie under it, else the only one that begins so. Titles count like names. Throws
-/// Error(step_not_found).
+/// that lie under it, else the only one that begins so. Throws Error(step_not_found).
 std::vector<const StepState*> steps_meant(const RunState& state, const std::string& text);
 /// Returns whether steps_meant() would find any.
 bool has_step_meant(const RunState& state, const std::string& text);
+
+/// Applies recorded_step() to the options that can name an undo step of this run.
+void restore_undo_paths(RunOptions& options, Store& store, const std::string& run);
 
 }  // namespace runbook

@@ -26,7 +26,6 @@
 #include "engine/cli/shared/state_folder.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/journal/damaged_run.h"
-#include "engine/journal/step_titles.h"
 #include "engine/journal/stops/open_conflicts.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/waits/suspended_waits.h"
@@ -202,7 +201,6 @@ void Notifier::add_run(Notification& notification, Store& store, const std::stri
   if (phase != RunPhase::ok) {
     const std::string failed = state->session_open ? "" : string_field(state->error, "path");
     notification.step = failed.empty() ? unfinished_step(*state) : failed;
-    notification.title = masked(shown_step(*state, notification.step));
   }
   if (const auto question = state->questions.find(notification.step);
       notification.event == "waiting" && question != state->questions.end()) {

@@ -13,7 +13,6 @@
 #include "engine/check/checker.h"
 #include "engine/cli/reference/definitions.h"
 #include "engine/recipe/header_reader.h"
-#include "engine/recipe/titles_file.h"
 
 namespace runbook {
 namespace {
@@ -32,17 +31,15 @@ class RecipeOutliner {
       return;
     }
     try {
-      const TitleTable titles = read_titles_file(project_.root, recipe_name(project_, recipe))
-                                    .titles.value_or(TitleTable());
       for (const EffectSite& site : checker_.effect_sites(recipe, true)) {
         if (site.primitive == EffectSite::kUnfollowed) {
           note_gap("only a run can follow the code at " + site.site);
         } else if (site.primitive == EffectSite::kFinally) {
           outline_.has_finally = true;
         } else if (site.primitive == "run_recipe") {
-          add_called_recipe(recipe, site, parent, titles);
+          add_called_recipe(recipe, site, parent);
         } else if (!site.is_effect()) {
-          add_step(step_at(site, parent, titles));
+          add_step(step_at(site, parent));
         }
       }
     } catch (const Error& error) {
@@ -52,15 +49,8 @@ class RecipeOutliner {
   }
 
  private:
-  static RecipeOutline::Step step_at(const EffectSite& site, const RecipeOutline::Step& parent,
-                                     const TitleTable& titles) {
-    std::string title = parent.title;
-    for (const std::string_view name : path_segments(site.arguments)) {
-      const auto found = titles.find(std::string(name));
-      title = join_path(title, found == titles.end() ? name : std::string_view(found->second));
-    }
-    RecipeOutline::Step step{join_path(parent.path, site.arguments), title, site.primitive,
-                             site.site};
+  static RecipeOutline::Step step_at(const EffectSite& site, const RecipeOutline::Step& parent) {
+    RecipeOutline::Step step{join_path(parent.path, site.arguments), site.primitive, site.site};
     std::istringstream approvers(site.approvers);
     for (std::string name; std::getline(approvers, name);) {
       step.approvers.push_back(name);
@@ -80,7 +70,7 @@ class RecipeOutliner {
   }
 
   void add_called_recipe(const std::filesystem::path& caller, EffectSite site,
-                         const RecipeOutline::Step& parent, const TitleTable& titles) {
+                         const RecipeOutline::Step& parent) {
     try {
       const auto child = find_recipe(project_, caller.parent_path(), site.recipe, modules_);
       if (site.arguments.empty() || site.arguments.ends_with('/')) {
@@ -89,7 +79,7 @@ class RecipeOutliner {
         std::ranges::replace(name, '/', ':');
         site.arguments += name.empty() ? child.stem().string() : name;
       }
-      add_recipe(child, step_at(site, parent, titles));
+      add_recipe(child, step_at(site, parent));
     } catch (const Error& error) {
       note_gap(site.site + ": " + error.message);
     }

@@ -8,13 +8,12 @@
 #include <set>
 
 #include "engine/advice/repetition_risks.h"
-#include "engine/advice/titled_text.h"
 #include "engine/base/path.h"
 #include "engine/cli/shared/confirmation.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/rewind.h"
-#include "engine/journal/step_titles.h"
+#include "engine/journal/shown_step.h"
 #include "engine/journal/waits/open_requests.h"
 #include "engine/session/omitted_work.h"
 #include "engine/session/run_rewind.h"
@@ -25,10 +24,10 @@ namespace runbook {
 
 namespace {
 
-std::string lines_of(std::string_view title, const SideEffects& effects, const StepTitles& titles) {
+std::string lines_of(std::string_view title, const SideEffects& effects, const RunState& state) {
   std::string text = effects.empty() ? "" : std::string(title) + "\n";
   for (const SideEffect& effect : effects) {
-    const std::string step = titles.shown(effect.step->path);
+    const std::string step = shown_step(state, effect.step->path);
     if (const CallState* call = effect.call) {
       text += fmt::format("  {}  {}  {}\n      {}\n", step, call->primitive,
                           date_and_time(call->begun_time), call_description(*call));
@@ -74,7 +73,6 @@ std::string listed_repetitions(const RunState& state, const Repetitions& repetit
                                std::string_view consequence, bool is_same_run) {
   SideEffects certain;
   SideEffects uncertain;
-  const StepTitles titles(state);
   std::string existing;
   for (const auto& [effect, is_confirmed] : repetitions) {
     const std::string made = effect.call == nullptr ? "" : what_is_there(state, *effect.call);
@@ -83,16 +81,16 @@ std::string listed_repetitions(const RunState& state, const Repetitions& repetit
       (effect.is_certain() ? certain : uncertain).push_back(effect);
     }
     if (!made.empty()) {
-      existing +=
-          fmt::format("{} in step {} ", effect.call->primitive, titles.shown(effect.step->path));
+      existing += fmt::format("{} in step {} ", effect.call->primitive,
+                              shown_step(state, effect.step->path));
       existing += is_repeated
                       ? fmt::format("may overwrite {}. Copy it first if you need it.\n", made)
                       : fmt::format("will be skipped as long as {} exists.\n", made);
     }
   }
-  return lines_of(fmt::format("These calls already took effect{}:", consequence), certain, titles) +
+  return lines_of(fmt::format("These calls already took effect{}:", consequence), certain, state) +
          lines_of(fmt::format("These calls may have taken effect{}:", consequence), uncertain,
-                  titles) +
+                  state) +
          (certain.empty() ? "" : "Their earlier effects are not undone first.\n") + existing;
 }
 
@@ -103,11 +101,11 @@ std::string screen_paragraph(const Context& context, std::string_view text) {
   return fmt::format("{}\n", fmt::join(wrapped(text, width), "\n"));
 }
 
-std::string caution_line(const Context& context, const RunState& state, const std::string& reason) {
+std::string caution_line(const Context& context, const std::string& reason) {
   if (reason.empty()) {
     return {};
   }
-  return screen_paragraph(context, titled_message(StepTitles(state), "Caution: " + reason + "."));
+  return screen_paragraph(context, "Caution: " + reason + ".");
 }
 
 std::string repeated_calls(const RunState& state, const Repetitions& repetitions,
@@ -118,7 +116,6 @@ std::string repeated_calls(const RunState& state, const Repetitions& repetitions
 std::string decision_lines(const RunState& state, const std::vector<std::string>& steps,
                            bool rewinds) {
   const std::set<std::string_view> named(steps.begin(), steps.end());
-  const StepTitles titles(state);
   std::set<const StepState*> listed;
   std::string discarded;
   std::string kept;
@@ -126,13 +123,13 @@ std::string decision_lines(const RunState& state, const std::vector<std::string>
     for (const StepState* step : decisions_in_reach(state, path, rewinds)) {
       if (listed.insert(step).second) {
         (is_kept_by_decision(state, step->path, named) ? kept : discarded) +=
-            fmt::format("  {}  ({})\n", titles.shown(step->path), decision_text(*step));
+            fmt::format("  {}  ({})\n", shown_step(state, step->path), decision_text(*step));
       }
     }
   }
   for (const StepState& step : state.steps) {  // a rewind never reaches a step that has not started
     if (rewinds && step.attempts == 0 && has_operator_decision(step) && !listed.contains(&step)) {
-      kept += fmt::format("  {}  ({})\n", titles.shown(step.path), decision_text(step));
+      kept += fmt::format("  {}  ({})\n", shown_step(state, step.path), decision_text(step));
     }
   }
   return (discarded.empty() ? ""
@@ -155,7 +152,7 @@ std::string repeated_in_run(const RunState& state, Repetitions repetitions) {
   });
   return listed_repetitions(state, repetitions, " and will be repeated", true) +
          lines_of("These transactions are unresolved. Each is adopted or replaced, not repeated:",
-                  payments, StepTitles(state));
+                  payments, state);
 }
 
 std::string repeated_by_reruns(const Context& context, const RunState& state,
@@ -168,7 +165,7 @@ std::string repeated_by_reruns(const Context& context, const RunState& state,
     rerun.options.push_back({"--rerun", step});
   }
   return repeated_in_run(state, repeated_by_all(state, steps)) +
-         caution_line(context, state, renewed_keys_text(state, rerun)) +
+         caution_line(context, renewed_keys_text(state, rerun)) +
          decision_lines(state, steps, false) + open_request_lines(state, "");
 }
 
@@ -177,7 +174,7 @@ bool confirm_reruns(Context& context, const RunState& state, const std::string& 
   check_reruns(state, run, steps);
   const std::string text = repeated_by_reruns(context, state, steps);
   if (const std::string warning = kept_finally_warning(state, steps); !warning.empty()) {
-    context.warn("kept_finally", titled_message(StepTitles(state), warning));
+    context.warn("kept_finally", warning);
   }
   context.err.write(text);
   const bool has_requests = !open_requests(state).empty();

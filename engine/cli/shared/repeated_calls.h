@@ -38,6 +38,6 @@ bool confirm_reruns(Context& context, const RunState& state, const std::string& 
 /// Returns the text as lines, which break between words at a terminal.
 std::string screen_paragraph(const Context& context, std::string_view text);
 /// Returns one of RepetitionRisks::reasons as a paragraph; nothing for an empty one.
-std::string caution_line(const Context& context, const RunState& state, const std::string& reason);
+std::string caution_line(const Context& context, const std::string& reason);
 
 }  // namespace runbook

@@ -28,7 +28,7 @@
 #include "engine/journal/next_session.h"
 #include "engine/journal/permitted_commands.h"
 #include "engine/journal/rewind.h"
-#include "engine/journal/step_titles.h"
+#include "engine/journal/shown_step.h"
 #include "engine/journal/waits/open_requests.h"
 #include "engine/session/opened_run.h"
 #include "engine/session/repeated_command.h"
@@ -55,11 +55,10 @@ bool has_reached_step(const RunState& state, const std::string& path) {
   return false;
 }
 
-std::string risk_lines(const Context& context, const RunState& state,
-                       const RepetitionRisks& risks) {
+std::string risk_lines(const Context& context, const RepetitionRisks& risks) {
   std::string text;
   for (const std::string& reason : risks.reasons) {
-    text += caution_line(context, state, reason);
+    text += caution_line(context, reason);
   }
   if (!risks.tags.empty()) {
     text +=
@@ -87,8 +86,7 @@ event::RunRewound rewind_for_resume(const Context& context, const RunState& stat
                                       .forgotten = forgotten_by_rewind(state, options.from)};
       context.err.write(
           rewind_plan_text(state, options.run, planned) +
-          risk_lines(context, state,
-                     repetition_risks(state, Suggestion().with("--from", options.from))));
+          risk_lines(context, repetition_risks(state, Suggestion().with("--from", options.from))));
     }
     complete_rejection(error, repeated);
     throw;
@@ -102,7 +100,6 @@ std::string rewind_plan_text(const RunState& state, const std::string& run,
   const std::string& to = rewound.to;
   const std::vector<std::string>& forgotten = rewound.forgotten;
   std::string text;
-  const StepTitles titles(state);
   std::size_t count = 0;
   for (const std::string& path : forgotten) {
     const bool above = path != to && is_under(to, path);
@@ -110,7 +107,7 @@ std::string rewind_plan_text(const RunState& state, const std::string& run,
       continue;
     }
     ++count;
-    text += fmt::format("  {}\n", titles.shown(path));
+    text += fmt::format("  {}\n", shown_step(state, path));
   }
   text = fmt::format("Results, answers and recorded values to be discarded ({} {}):\n", count,
                      count == 1 ? "step" : "steps") +
@@ -138,8 +135,7 @@ void check_from_step(const RunState& state, const RunOptions& options) {
   if (has_reached_step(state, options.from)) {
     return;
   }
-  const std::vector<const StepState*> unfinished =
-      next_session(state, StepTitles(state)).unfinished;
+  const std::vector<const StepState*> unfinished = next_session(state).unfinished;
   const std::string next =
       unfinished.empty() ? "STEP" : shown_step(state, unfinished.front()->path);
   throw advised_error(
@@ -168,7 +164,7 @@ bool confirm_from_step(Context& context, Store& store, RunOptions& options, From
   std::erase_if(risks.tags, [refs = GitRefs(options.root)](const std::string& tag) {
     return tag.front() != '\'' && refs.resolve(std::string(kTagPrefix) + tag).empty();
   });
-  context.err.write(risk_lines(context, state, risks));
+  context.err.write(risk_lines(context, risks));
   const bool is_typed = source == FromSource::flag;
   if ((is_typed && context.arguments.has("yes")) ||
       (is_harmless && !(is_typed && can_ask(context.arguments)))) {

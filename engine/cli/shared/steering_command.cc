@@ -5,7 +5,6 @@
 #include "engine/advice/decision_commands.h"
 #include "engine/advice/next_commands.h"
 #include "engine/advice/suggested_commands.h"
-#include "engine/advice/titled_text.h"
 #include "engine/base/ci_job.h"
 #include "engine/base/error.h"
 #include "engine/base/fs/file.h"
@@ -15,10 +14,9 @@
 #include "engine/cli/shared/cluster_session.h"
 #include "engine/cli/shared/recipe_outline.h"
 #include "engine/cli/shared/terminal.h"
-#include "engine/cli/shared/typed_titles.h"
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/load.h"
-#include "engine/journal/step_titles.h"
+#include "engine/journal/shown_step.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/waits/open_requests.h"
 #include "engine/operator/permitted_actors.h"
@@ -34,10 +32,6 @@ constexpr std::size_t kResultLimit = std::size_t{1} << 20;
 
 std::string text_of(const Arguments& arguments, std::string_view name) {
   return arguments.has(name) ? arguments.text(name) : std::string();
-}
-
-StepTitles recorded_titles(const SteeringCommand& command) {
-  return StepTitles(read_intact_run_state(*command.store, command.row.id).value_or(RunState()));
 }
 
 /// The sender makes this check, because a session may have an earlier version of the recipe.
@@ -71,7 +65,8 @@ SteeringCommand begin_steering(const Context& context, Instruction::Kind kind) {
   instruction.run = command.row.id;
   if (arguments.has("step")) {
     instruction.step =
-        step_path_of(arguments.text("step"), context, command.project, *command.store, command.row);
+        recorded_step(read_intact_run_state(*command.store, command.row.id).value_or(RunState()),
+                      arguments.text("step"));
   }
   instruction.actor = actor_name();
   instruction.groups = group_names();
@@ -88,17 +83,9 @@ InstructionResult give_instruction(const Context& context, const SteeringCommand
   if (command.project.shared != nullptr) {  // a crashed driver looks alive until its lease expires
     with.patience += command.project.shared->lease.duration;
   }
-  InstructionResult done;
-  try {
-    check_restricted_questions(context, command);
-    done = instruct(with, command.instruction);
-  } catch (const Error& error) {
-    throw titled_error(recorded_titles(command), error);
-  }
-  context.err.write(titled_message(recorded_titles(command),
-                                   context.state_option.shown(done.sentence),
-                                   command.instruction.step) +
-                    "\n");
+  check_restricted_questions(context, command);
+  InstructionResult done = instruct(with, command.instruction);
+  context.err.write(context.state_option.text(done.sentence) + "\n");
   const Instruction::Kind kind = command.instruction.kind;
   const bool is_answer = kind == Instruction::Kind::approve || kind == Instruction::Kind::answer;
   // Without a driver, the session that cancels the run prints these warnings.

@@ -18,7 +18,7 @@ struct SteeringCommand {
   Instruction instruction;
 };
 
-/// Returns what was typed, with names for titles. The step need not exist. Makes the folder of the
+/// Returns what was typed. The step need not exist. Makes the folder of the
 /// run. Throws Error(run_not_found | run_ambiguous | file_unwritable), and fails as open_store()
 /// does.
 SteeringCommand begin_steering(const Context& context, Instruction::Kind kind);

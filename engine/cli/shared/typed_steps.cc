@@ -6,17 +6,14 @@
 #include <optional>
 #include <set>
 #include <utility>
-#include <vector>
 
 #include "engine/base/error.h"
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
-#include "engine/base/text/suggestion.h"
 #include "engine/check/step_lookup.h"
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/load.h"
 #include "engine/journal/pending_until.h"
-#include "engine/recipe/titles_file.h"
 #include "engine/session/given_answers.h"
 #include "engine/session/run_search.h"
 
@@ -39,15 +36,7 @@ class TypedSteps {
     }
     std::set<std::string> seen = paths_in(last_successful_run());
     seen.insert(in_run_.begin(), in_run_.end());
-    StepLookup lookup = look_up_step(place_.root, place_.recipe, path, seen);
-    if (lookup.verdict == StepLookup::Verdict::missing && lookup.suggestion.empty()) {
-      lookup.suggestion = similar_title(path);
-    }
-    return lookup;
-  }
-
-  TitlesFile titles() const {
-    return read_titles_file(place_.root, recipe_name({place_.root, {}}, place_.recipe));
+    return look_up_step(place_.root, place_.recipe, path, seen);
   }
 
   /// `source` is the option or command that names the step.
@@ -65,17 +54,6 @@ class TypedSteps {
   }
 
  private:
-  /// Returns the path with the title that its last segment is a typo of; empty if there is none.
-  std::string similar_title(const std::string& path) const {
-    const TitleTable table = titles().titles.value_or(TitleTable());
-    std::vector<std::string_view> candidates;
-    for (const auto& entry : table) {
-      candidates.emplace_back(entry.second);
-    }
-    const std::string_view title = closest_match(last_segment(path), candidates);
-    return title.empty() ? "" : join_path(parent_path(path), title);
-  }
-
   std::set<std::string> paths_in(const std::string& run) const {
     std::set<std::string> paths;
     if (!run.empty()) {
@@ -167,9 +145,6 @@ void check_skipped_step(const Context& context, const Project& project, Store& s
     return;
   }
   const TypedSteps steps(project, store, run.id, place_of(project, store, run));
-  for (const std::string& warning : steps.titles().warnings) {  // the step may be an unused title
-    context.warn("invalid_title", warning);
-  }
   // A step may be skipped before it is added to the recipe, so an unknown name alone is no error.
   if (const StepLookup lookup = steps.look_up(step); !lookup.suggestion.empty()) {
     steps.reject("skip", step, lookup);

@@ -15,7 +15,7 @@
 #include "engine/journal/records/file_changes.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/records/session_context.h"
-#include "engine/journal/step_titles.h"
+#include "engine/journal/shown_step.h"
 #include "engine/journal/stops/open_conflicts.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/waits/expired_questions.h"

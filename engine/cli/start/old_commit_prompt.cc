@@ -15,7 +15,7 @@
 #include "engine/cli/start/choice_prompt.h"
 #include "engine/cli/start/restart.h"
 #include "engine/journal/load.h"
-#include "engine/journal/step_titles.h"
+#include "engine/journal/shown_step.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/undo_order.h"
 #include "engine/session/context/git_state.h"

@@ -323,7 +323,7 @@ class RecipeRestart {
                                        open_request_lines(state, row.id)));
       }
       if (!risky.empty()) {
-        context_.err.write(caution_line(context_, state, "a new run may repeat " + risky));
+        context_.err.write(caution_line(context_, "a new run may repeat " + risky));
       }
     }
     // The prompt for an unfinished run has named only the newest one.

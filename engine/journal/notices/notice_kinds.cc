@@ -15,7 +15,6 @@ constexpr auto kRows = std::to_array<NoticeKind>({
     // Sessions
     {"changed_context"},
     {"failure_outside_steps", printed, kNotInQuiet},
-    {"invalid_title"},
     {"kept_after_rerun"},
     {"kept_finally"},
     {"lost_events", printed, kNotInQuiet},

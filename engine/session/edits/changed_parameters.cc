@@ -25,7 +25,6 @@
 #include "engine/advice/repeating_commands.h"
 #include "engine/advice/repetition_risks.h"
 #include "engine/advice/suggested_commands.h"
-#include "engine/advice/titled_text.h"
 #include "engine/base/advice_text.h"
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
@@ -34,7 +33,6 @@
 #include "engine/journal/records/input_records.h"
 #include "engine/journal/records/replay_warning.h"
 #include "engine/journal/rewind.h"
-#include "engine/journal/step_titles.h"
 #include "engine/session/allowed_changes.h"
 #include "engine/session/edits/other_corrections.h"
 #include "engine/session/edits/secret_users.h"
@@ -46,9 +44,9 @@ namespace runbook {
 namespace {
 
 /// Returns the answer whose command repeats the invocation with the suggestion's options.
-Advice::Answer parameter_answer(const RunState& state, const Invocation& invocation,
-                                AnswerKind kind, const Suggestion& suggestion) {
-  const std::string prompt = titled_message(StepTitles(state), suggestion.shown_meaning());
+Advice::Answer parameter_answer(const Invocation& invocation, AnswerKind kind,
+                                const Suggestion& suggestion) {
+  const std::string prompt = suggestion.shown_meaning();
   std::string meaning = prompt;
   meaning.front() = static_cast<char>(std::toupper(static_cast<unsigned char>(meaning.front())));
   const CommandLine command{.command = "resume",
@@ -96,7 +94,7 @@ InputHistory::Steps kept_steps_in(const RunState& state, const RunOptions& optio
 
 /// Adds what a new run repeats to the answer that starts over.
 void complete_start_over(const RunState& state, bool can_ask, Advice::Answer& answer) {
-  answer.meaning += titled_message(StepTitles(state), new_run_repeats(state));
+  answer.meaning += new_run_repeats(state);
   auto& start = std::get<CommandLine>(answer.commands.back());
   start.needs_confirmation = has_option(start.options, "--restart") && confirms_new_run(state);
   start = confirmed(start, can_ask);
@@ -145,10 +143,9 @@ Suggestion keeping_answer(const OtherCorrections& others, bool has_old_value) {
   return keep;
 }
 
-void add_other_findings(const RunState& state, const OtherCorrections& others, Advice& advice) {
+void add_other_findings(const OtherCorrections& others, Advice& advice) {
   if (others.state) {
-    advice.findings.push_back(
-        titled_message(StepTitles(state), "Also, " + correction_heading(others.text) + "."));
+    advice.findings.push_back("Also, " + correction_heading(others.text) + ".");
   }
 }
 
@@ -166,13 +163,12 @@ void prepend_answers(const RunState& state, const Invocation& invocation,
                             : one.has("--from")                ? AnswerKind::from
                                                                : AnswerKind::rerun;
     if (one.rank == Suggestion::Rank::main || invocation.can_ask) {
-      position =
-          std::next(answers.insert(position, parameter_answer(state, invocation, kind, one)));
+      position = std::next(answers.insert(position, parameter_answer(invocation, kind, one)));
     }
   }
   if (!applying.empty() && !applying.front().is_recommended) {
     const Suggestion status = status_suggestion(invocation.run);
-    answers.insert(answers.begin(), parameter_answer(state, invocation, AnswerKind::other, status));
+    answers.insert(answers.begin(), parameter_answer(invocation, AnswerKind::other, status));
     answers.front().commands = {status.line()};
   }
 }
@@ -261,15 +257,13 @@ void explain_changed_parameters(PreparedRun& run, const RunOptions& options, Err
   invocation.can_ask = run.parts.session.settings.has_terminal;
   Advice advice = *error.advice;
   complete_start_over(state, invocation.can_ask, advice.answers.back());
-  const StepTitles titles(state);
   if (!used.empty()) {
-    advice.findings.push_back(titled_message(
-        titles, fmt::format("Finished with the old value: {}. A rerun does not undo that.",
-                            listed_steps(used))));
+    advice.findings.push_back(fmt::format(
+        "Finished with the old value: {}. A rerun does not undo that.", listed_steps(used)));
   }
   if (!unsure.empty()) {
-    advice.findings.push_back(titled_message(
-        titles, fmt::format("May have used the old value: {}.", listed_steps(unsure))));
+    advice.findings.push_back(
+        fmt::format("May have used the old value: {}.", listed_steps(unsure)));
   }
   error.detail["head"] = state.last;
   ParameterUse use{.used = used, .unsure = unsure, .others = find_other_corrections(run, allowed)};
@@ -277,14 +271,14 @@ void explain_changed_parameters(PreparedRun& run, const RunOptions& options, Err
   if (!has_old_value) {
     advice.findings = {"No kept step has used the old value."};
   }
-  add_other_findings(state, use.others, advice);
+  add_other_findings(use.others, advice);
   std::vector<Advice::Answer> answers;
   if (has_old_value || use.others.state) {
-    answers = {parameter_answer(state, invocation, AnswerKind::reuse,
-                                keeping_answer(use.others, has_old_value))};
+    answers = {
+        parameter_answer(invocation, AnswerKind::reuse, keeping_answer(use.others, has_old_value))};
   } else {
     error.detail["recommended"] = true;
-    answers = {parameter_answer(state, invocation, AnswerKind::proceed,
+    answers = {parameter_answer(invocation, AnswerKind::proceed,
                                 {.meaning = "continues with the new value"})};
   }
   if (!used.empty()) {
@@ -298,7 +292,7 @@ void explain_changed_parameters(PreparedRun& run, const RunOptions& options, Err
   }
   if (use.repair) {
     for (const std::string& note : use.repair->list.notes) {
-      advice.findings.push_back(titled_message(titles, note));
+      advice.findings.push_back(note);
     }
   }
   add_applying_answers(state, invocation, use, answers, error.detail);
@@ -328,7 +322,7 @@ void explain_changed_secrets(const PreparedRun& run, const RunOptions& options, 
     const std::string finding =
         fmt::format("The old value {} passed to {}, and possibly to other steps.",
                     is_known ? "was" : "may have been", listed_steps(steps));
-    advice.findings.push_back(titled_message(StepTitles(state), finding));
+    advice.findings.push_back(finding);
   }
   advice.findings.emplace_back("Anything that was created with the old value keeps it.");
   const bool offers_repetition =
@@ -342,7 +336,7 @@ void explain_changed_secrets(const PreparedRun& run, const RunOptions& options, 
   }
   if (offers_repetition) {
     const OtherCorrections others = find_other_corrections(run, allowed);
-    add_other_findings(state, others, advice);
+    add_other_findings(others, advice);
     accept.meaning = "if it was only rotated, keep the finished work";
     std::ranges::copy(keeping_answer(others, true).options,
                       std::back_inserter(std::get<CommandLine>(accept.commands.front()).options));

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "engine/base/path.h"
-#include "engine/journal/step_titles.h"
+#include "engine/journal/shown_step.h"
 #include "engine/step/replay/replay_conflicts.h"
 
 namespace runbook {

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "engine/advice/offered_commands.h"
-#include "engine/advice/titled_text.h"
+#include "engine/advice/suggested_commands.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/view/text_width.h"
 
@@ -151,7 +151,7 @@ void Card::say(std::string_view sentence) {
   }
 }
 
-void Card::next(const Suggestions& steps, const StepTitles& titles, bool prints_all) {
+void Card::next(const Suggestions& steps, const RunState& state, bool prints_all) {
   if (steps.empty()) {
     return;
   }
@@ -161,8 +161,7 @@ void Card::next(const Suggestions& steps, const StepTitles& titles, bool prints_
   }
   begin_answers(must_choose(steps) ? "Next: choose one." : "Next:");
   for (const Suggestion& step : printed) {
-    answer(titled_message(titles, step.shown_meaning()) + ".",
-           {state_option_.render(step, titles)});
+    answer(step.shown_meaning() + ".", {state_option_.render(with_shown_steps(step, state))});
   }
   if (const auto applying = std::ranges::find_if(printed, &Suggestion::applies_change);
       applying != printed.end() && !applying->is_recommended) {
@@ -175,7 +174,7 @@ void Card::next(const Suggestions& steps, const StepTitles& titles, bool prints_
   }
 }
 
-void Card::next_for_scripts(const Suggestions& steps, const StepTitles& titles) {
+void Card::next_for_scripts(const Suggestions& steps, const RunState& state) {
   close();
   if (must_choose(steps)) {
     say(kMustChoose);
@@ -183,9 +182,8 @@ void Card::next_for_scripts(const Suggestions& steps, const StepTitles& titles) 
   const Suggestions printed = printed_steps(steps);
   std::string_view lead = "Next:";
   for (const Suggestion& step : printed) {
-    text_ +=
-        fmt::format("{:<7}{}  # {}\n", std::exchange(lead, {}), state_option_.render(step, titles),
-                    titled_message(titles, step.shown_meaning()));
+    text_ += fmt::format("{:<7}{}  # {}\n", std::exchange(lead, {}),
+                         state_option_.render(with_shown_steps(step, state)), step.shown_meaning());
   }
   if (printed.size() < steps.size()) {
     say("The status command lists more choices.");
@@ -226,13 +224,12 @@ std::string next_command_lines(std::string_view command) {
 
 std::string next_lines(const Suggestions& steps, const RunState& state,
                        const StateOption& state_option) {
-  const StepTitles titles(state);
   if (steps.size() == 1) {
-    return next_command_lines(state_option.render(steps.front(), titles));
+    return next_command_lines(state_option.render(with_shown_steps(steps.front(), state)));
   }
   const Style plain;
   Card card(plain, state_option);
-  card.next(steps, titles);
+  card.next(steps, state);
   return plain_text(card.take());
 }
 

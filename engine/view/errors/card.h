@@ -37,9 +37,9 @@ class Card {
   void say(std::string_view sentence);
   /// Adds "Next:" and the printed_steps() among these, or all of them. If it omits any, a last line
   /// names the command that lists them.
-  void next(const Suggestions& steps, const StepTitles& titles, bool prints_all = false);
+  void next(const Suggestions& steps, const RunState& state, bool prints_all = false);
   /// Adds the same with one line for each command. The first is on the line of "Next:".
-  void next_for_scripts(const Suggestions& steps, const StepTitles& titles);
+  void next_for_scripts(const Suggestions& steps, const RunState& state);
   /// Adds a heading such as "Next:" directly below the blocks.
   void begin_answers(std::string_view heading);
   /// Adds a sentence below that heading, and its commands, which are never wrapped.

@@ -11,12 +11,12 @@
 #include "engine/advice/gate_evidence.h"
 #include "engine/advice/input_answers.h"
 #include "engine/advice/run_warnings.h"
-#include "engine/advice/titled_text.h"
 #include "engine/base/duration.h"
 #include "engine/base/text/markdown_text.h"
 #include "engine/base/text/value_outline.h"
 #include "engine/journal/loops/loop_progress.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/shown_step.h"
 #include "engine/journal/stops/rollbacks.h"
 #include "engine/journal/stops/stop_table.h"
 #include "engine/journal/waits/earlier_decisions.h"
@@ -120,7 +120,7 @@ void add_fields(Card& card, const Json& fields) {
 
 void add_question(Card& card, const CardFacts& facts, const StepState& step,
                   const Question& question, const LoopsByPath& loops) {
-  card.exact("step", facts.titles.shown(step.path));
+  card.exact("step", shown_step(facts.state, step.path));
   card.block("waiting",
              "for " + one_line(step.waiting_for.text()) + until(question.asked.expires, facts.now));
   if (!question.asked.text.empty()) {
@@ -133,7 +133,7 @@ void add_question(Card& card, const CardFacts& facts, const StepState& step,
     name = {};
   }
   for (const std::string& line : remaining_item_lines(loops, step.path)) {
-    card.block("loop", titled_message(facts.titles, line));
+    card.block("loop", line);
   }
   name = "history";
   for (const std::string& line : earlier_decision_lines(question)) {
@@ -150,7 +150,7 @@ void add_question(Card& card, const CardFacts& facts, const StepState& step,
 void add_suspended_waits(Card& card, const CardFacts& facts) {
   const std::vector<SuspendedWait> waits = suspended_waits(facts.state);
   for (const auto& [step, record] : waits) {
-    card.exact("step", facts.titles.shown(step->path));
+    card.exact("step", shown_step(facts.state, step->path));
     card.block("waiting", one_line(step->waiting_for.text(), kLongestValue));
     card.block("since", date_and_time(record.since) + until(step->waiting_until, facts.now));
     std::string_view name = "shows";
@@ -161,7 +161,7 @@ void add_suspended_waits(Card& card, const CardFacts& facts) {
   }
   if (!waits.empty()) {
     for (const std::string& line : stalled_step_lines(facts.state)) {
-      card.block("warning", titled_message(facts.titles, line));
+      card.block("warning", line);
     }
   }
   if (const std::string why = string_field(facts.error.detail, "not_checked"); !why.empty()) {
@@ -171,7 +171,7 @@ void add_suspended_waits(Card& card, const CardFacts& facts) {
 
 void add_rollback_notes(Card& card, const CardFacts& facts) {
   for (const Rollback& rollback : open_rollbacks(facts.state)) {
-    card.block("note", titled_message(facts.titles, rollback.text()));
+    card.block("note", rollback.text());
   }
 }
 
@@ -188,8 +188,7 @@ std::string correction_card(const CardFacts& facts, const std::vector<OpenConfli
   const bool is_applying_first = applying != steps.end();
   const auto render = [&](const std::vector<std::string>& lines) {
     Card card(style, facts.state_option);
-    card.head(facts.error.code, Color::wait,
-              correction_heading(titled_message(facts.titles, title)));
+    card.head(facts.error.code, Color::wait, correction_heading(title));
     if (!conflicts.front().details.empty()) {
       card.line(conflicts.front().details);
     }
@@ -197,7 +196,7 @@ std::string correction_card(const CardFacts& facts, const std::vector<OpenConfli
       card.line(line);
     }
     for (const std::string& note : is_applying_first ? list.notes : list.all_notes()) {
-      card.line(titled_message(facts.titles, note));
+      card.line(note);
     }
     add_open_calls(card, facts, {});
     add_rollback_notes(card, facts);
@@ -282,9 +281,7 @@ std::string waiting_card(const CardFacts& facts, const Style& style,
   }
   if (!is_suspended) {
     for (const std::string& line : warning_lines(facts.state, kMostRepeatedWarnings)) {
-      card.block("warning",
-                 titled_message(facts.titles, facts.state_option.shown(ForeignText{line})),
-                 Color::wait);
+      card.block("warning", facts.state_option.text(ForeignText{line}), Color::wait);
     }
   }
   if (!facts.error.hint.empty() && !is_suspended) {
@@ -319,8 +316,8 @@ std::string conflict_card(const CardFacts& facts, const std::vector<OpenConflict
   card.head(facts.error.code, Color::wait, title);
   for (const OpenConflict& conflict :
        std::span(conflicts).first(std::min(conflicts.size(), kShownConflicts))) {
-    card.exact("step", facts.titles.shown(conflict.step));
-    card.block("why", titled_message(facts.titles, ForeignText{conflict.shown_text()}));
+    card.exact("step", shown_step(facts.state, conflict.step));
+    card.block("why", conflict.shown_text());
     if (!conflict.details.empty()) {
       card.block("details", conflict.details);
     }
@@ -343,12 +340,10 @@ std::string conflict_card(const CardFacts& facts, const std::vector<OpenConflict
   return card.take();
 }
 
-std::string correction_section(const RunState& state, const StepTitles& titles) {
+std::string correction_section(const RunState& state) {
   std::string text;
   for (const OpenConflict& conflict : unanswered_conflicts(state)) {
-    text += asks_about_correction(state, conflict)
-                ? "  " + titled_message(titles, ForeignText{conflict.text}) + "\n"
-                : "";
+    text += asks_about_correction(state, conflict) ? "  " + conflict.text + "\n" : "";
   }
   if (text.empty()) {
     return text;
@@ -358,7 +353,7 @@ std::string correction_section(const RunState& state, const StepTitles& titles) 
     text += "  " + line + "\n";
   }
   for (const std::string& note : list.all_notes()) {
-    text += "  " + titled_message(titles, note) + "\n";
+    text += "  " + note + "\n";
   }
   return "\nChanges\n" + text;
 }

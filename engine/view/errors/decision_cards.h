@@ -23,6 +23,6 @@ std::string waiting_card(const CardFacts& facts, const Style& style,
 std::string conflict_card(const CardFacts& facts, const std::vector<OpenConflict>& conflicts,
                           const Style& style);
 /// Returns all changes and steps of an open question about a correction, for `status`.
-std::string correction_section(const RunState& state, const StepTitles& titles);
+std::string correction_section(const RunState& state);
 
 }  // namespace runbook

@@ -13,8 +13,8 @@
 #include "engine/advice/next_commands.h"
 #include "engine/advice/offered_commands.h"
 #include "engine/advice/repeating_commands.h"
+#include "engine/advice/suggested_commands.h"
 #include "engine/advice/text_hints.h"
-#include "engine/advice/titled_text.h"
 #include "engine/base/advice_text.h"
 #include "engine/base/path.h"
 #include "engine/base/text/first_line.h"
@@ -22,6 +22,7 @@
 #include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/shown_step.h"
 #include "engine/view/errors/excerpt.h"
 #include "engine/view/resume_table.h"
 
@@ -80,8 +81,8 @@ void add_other_failures(Card& card, const CardFacts& facts) {
     }
     if (++count <= kOtherFailures) {
       card.block(count == 1 ? "also" : "",
-                 fmt::format("{}  {} {}", facts.titles.shown(step.path), code_text(error.code),
-                             one_line(titled_error(facts.titles, error).message)));
+                 fmt::format("{}  {} {}", shown_step(facts.state, step.path), code_text(error.code),
+                             one_line(error.message)));
     }
   }
   if (count > kOtherFailures) {
@@ -100,9 +101,9 @@ void add_tolerated_failures(Card& card, const CardFacts& facts) {
     return;
   }
   std::string text =
-      "failed earlier within max_failures: " + facts.titles.shown(items.front()->path);
+      "failed earlier within max_failures: " + shown_step(facts.state, items.front()->path);
   for (std::size_t i = 1; i < std::min(items.size(), kNamedItems); ++i) {
-    text += ", " + facts.titles.shown(items[i]->path);
+    text += ", " + shown_step(facts.state, items[i]->path);
   }
   if (items.size() > kNamedItems) {
     text += fmt::format(" and {} more", items.size() - kNamedItems);
@@ -135,7 +136,7 @@ void add_resume_notes(Card& card, const CardFacts& facts, bool is_partly_done) {
              "a resume would repeat these finished changes, which may revert the step's later "
              "work. If they are still in place (not rolled back), you can skip them, and keep the "
              "earlier results of the step's reads, with --reuse " +
-                 shell_word(facts.titles.shown(facts.error.path)));
+                 shell_word(shown_step(facts.state, facts.error.path)));
   for (std::size_t i = 0; i < std::min(calls.size(), kNamedCalls); ++i) {
     card.exact("", value_text(calls[i]));
   }
@@ -167,7 +168,7 @@ Suggestions steps_of_card(const CardFacts& facts) {
 std::string failure_title(const CardFacts& facts, const StepState* step) {
   std::string title(code_info(facts.error.code).sentence);
   if (step != nullptr) {
-    title += fmt::format(" (step \"{}\"{})", facts.titles.shown(step->path),
+    title += fmt::format(" (step \"{}\"{})", shown_step(facts.state, step->path),
                          step->attempts > 1 ? fmt::format(", attempt {}", step->attempts) : "");
   }
   return title;
@@ -212,7 +213,7 @@ void add_failure(Card& card, const CardFacts& facts, const std::vector<std::stri
     card.block("hint", facts.state_option.put_into(error.hint));
     for (const std::string& sentence :
          repeats_in_hint(facts.state, facts.run, Error::from_json(facts.state.error).hint)) {
-      card.block("warning", titled_message(facts.titles, sentence));
+      card.block("warning", sentence);
     }
   }
   card.limit_blocks(0);
@@ -262,8 +263,8 @@ std::string error_lines(const Error& error, const StateOption& state_option) {
 
 void add_step(Card& card, const CardFacts& facts, const StepState* step) {
   if (step != nullptr) {
-    card.exact("step",
-               fmt::format("{}    attempt {}", facts.titles.shown(step->path), step->attempts));
+    card.exact("step", fmt::format("{}    attempt {}", shown_step(facts.state, step->path),
+                                   step->attempts));
   }
   add_site(card, facts, step);
 }
@@ -286,7 +287,7 @@ void add_open_calls(Card& card, const CardFacts& facts, std::string_view except)
   for (const std::uint32_t index : state.open_calls) {
     const CallState& call = state.calls[index];
     if (call.step != except && ++count <= kOpenCalls) {
-      card.block(count == 1 ? "unknown" : "", open_call_text(call, facts.titles));
+      card.block(count == 1 ? "unknown" : "", open_call_text(call));
     }
   }
   if (count > kOpenCalls) {
@@ -302,9 +303,9 @@ Suggestions card_steps(const CardFacts& facts, Suggestions steps) {
 
 void add_commands(Card& card, const CardFacts& facts, const Suggestions& steps) {
   if (facts.is_for_scripts) {
-    card.next_for_scripts(steps, facts.titles);
+    card.next_for_scripts(steps, facts.state);
   } else {
-    card.next(steps, facts.titles);
+    card.next(steps, facts.state);
   }
 }
 
@@ -315,10 +316,10 @@ void add_next_steps(Card& card, const CardFacts& facts) {
 void add_next_session(Card& card, const CardFacts& facts, bool omits_failed_command) {
   const StepState* step = facts.state.find_step(facts.error.path);
   const CallState* failed = step == nullptr ? nullptr : partly_done_call(facts.state, *step);
-  const bool is_shown = failed != nullptr && string_field(titled_error(facts.titles, failed->error),
-                                                          "message") == facts.error.message;
+  const bool is_shown =
+      failed != nullptr && string_field(failed->error, "message") == facts.error.message;
   const std::string shown =
-      is_shown ? call_command(*failed) + " in " + facts.titles.shown(step->path) : "";
+      is_shown ? call_command(*failed) + " in " + shown_step(facts.state, step->path) : "";
   for (auto& [label, text] : next_session_rows(facts.state, facts.now)) {
     if (const std::size_t at = text.find(shown); is_shown && at != std::string::npos) {
       if (omits_failed_command && string_field(failed->error.at("detail"), "progress").empty()) {
@@ -362,7 +363,7 @@ std::string failure_card(const CardFacts& facts, const Style& style, bool is_bri
     Card card(style, facts.state_option);
     add_failure(card, facts, quoted, steps, rows > kLongestBlock ? 0 : rows);
     if (!looks.empty() && (step == nullptr || !log.empty() || !output.empty())) {
-      card.exact("log", facts.state_option.render(looks.front(), facts.titles));
+      card.exact("log", facts.state_option.render(with_shown_steps(looks.front(), facts.state)));
     } else if (!card.is_shortened()) {
       card.exact("more", "runbook explain " + code_text(error.code));
     }

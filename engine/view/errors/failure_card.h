@@ -6,7 +6,6 @@
 
 #include "engine/base/error.h"
 #include "engine/journal/run_state.h"
-#include "engine/journal/step_titles.h"
 #include "engine/view/errors/card.h"
 #include "engine/view/view.h"
 
@@ -23,7 +22,6 @@ struct CardFacts {
   const StateOption& state_option;
   bool can_ask = false;         ///< otherwise, suggested commands carry their confirmation
   bool is_for_scripts = false;  ///< quiet or JSON output
-  StepTitles titles{state};
 };
 
 /// Returns the card. With `is_brief`, long text is shortened, and the card names `status --all`.

@@ -5,12 +5,12 @@
 #include <string_view>
 
 #include "engine/advice/after_failure.h"
-#include "engine/advice/titled_text.h"
 #include "engine/base/error.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/base/tick_key.h"
 #include "engine/journal/cancel_reasons.h"
 #include "engine/journal/records/session_context.h"
+#include "engine/journal/shown_step.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/waits/suspended_waits.h"
 #include "engine/store/driver_text.h"
@@ -21,7 +21,7 @@
 namespace runbook {
 namespace {
 
-std::string busy_steps(const RunState& state, Timestamp now, const StepTitles& titles) {
+std::string busy_steps(const RunState& state, Timestamp now) {
   std::string text;
   int shown = 0;
   for (auto step = state.steps.rbegin(); step != state.steps.rend() && shown < 5; ++step) {
@@ -30,11 +30,12 @@ std::string busy_steps(const RunState& state, Timestamp now, const StepTitles& t
     }
     ++shown;
     if (const std::string answered = answered_text(state, *step); !answered.empty()) {
-      text += fmt::format("{}{}: {}", text.empty() ? "" : "; ", titles.shown(step->path), answered);
+      text += fmt::format("{}{}: {}", text.empty() ? "" : "; ", shown_step(state, step->path),
+                          answered);
       continue;
     }
     const auto suspension = suspension_of(state, *step);
-    text += fmt::format("{}{} since {}", text.empty() ? "" : "; ", titles.shown(step->path),
+    text += fmt::format("{}{} since {}", text.empty() ? "" : "; ", shown_step(state, step->path),
                         ago(suspension ? suspension->since : step->started_time, now));
     if (!step->waiting_for.empty()) {
       text += ", waiting: " + one_line(step->waiting_for.text());
@@ -54,7 +55,7 @@ std::string why_not_checked(const RunState& state) {
   return why.empty() ? "" : "; the last resume could not check: " + one_line(why);
 }
 
-std::string why_interrupted(const RunState& state, const StepTitles& titles) {
+std::string why_interrupted(const RunState& state) {
   if (state.session_open) {
     return fmt::format(
         "the process that was executing the run (pid {} on {}) stopped unexpectedly: it was killed "
@@ -68,17 +69,17 @@ std::string why_interrupted(const RunState& state, const StepTitles& titles) {
     for (const std::string& argument : recorded_option_arguments(state)) {
       if (argument.starts_with(kUntil)) {
         return fmt::format("the run stopped after {} (--until)",
-                           one_line(titles.shown(argument.substr(kUntil.size()))));
+                           one_line(shown_step(state, argument.substr(kUntil.size()))));
       }
     }
   }
   return message.empty() ? fmt::format("the run was stopped (exit {})", state.exit) : message;
 }
 
-std::string failure_text(const StepState* step, const Json& error, const StepTitles& titles) {
+std::string failure_text(const RunState& state, const StepState* step, const Json& error) {
   const std::string_view code = string_field(error, "code");
-  return fmt::format("{}{}{}{}", step == nullptr ? "" : titles.shown(step->path) + ": ", code,
-                     code.empty() ? "" : " ", message_of(titled_error(titles, error)));
+  return fmt::format("{}{}{}{}", step == nullptr ? "" : shown_step(state, step->path) + ": ", code,
+                     code.empty() ? "" : " ", message_of(error));
 }
 
 /// The last session may only have cancelled the run, so the step's own error is preferred.
@@ -89,7 +90,7 @@ std::string why_cancelled_by_failure(const RunState& state) {
       step != nullptr && step->state == State::failed && !step->value.empty();
   const Json error = has_own_error ? step->value.parse() : state.error;
   if (is_failure_reason(state.cancel->reason) && error.is_object()) {
-    reason += ": " + failure_text(step, error, {});
+    reason += ": " + failure_text(state, step, error);
   }
   return reason;
 }
@@ -97,21 +98,21 @@ std::string why_cancelled_by_failure(const RunState& state) {
 }  // namespace
 
 std::string why_not_moving(const RunState& state, RunPhase phase, int driver, Timestamp now,
-                           const std::string& host, const StepTitles& titles) {
+                           const std::string& host) {
   if (std::string why = why_without_job(state, now); driver == 0 && !why.empty()) {
     return why;
   }
   switch (phase) {
     case RunPhase::running:
       return fmt::format("{} is executing the run: {}", driver_text({driver, "", host}),
-                         busy_steps(state, now, titles));
+                         busy_steps(state, now));
     case RunPhase::interrupted:
-      return why_interrupted(state, titles);
+      return why_interrupted(state);
     case RunPhase::waiting:
-      return busy_steps(state, now, titles) + why_not_checked(state);
+      return busy_steps(state, now) + why_not_checked(state);
     case RunPhase::failed:
     case RunPhase::unknown:
-      return failure_text(failed_step(state), state.error, titles);
+      return failure_text(state, failed_step(state), state.error);
     case RunPhase::cancelled:
       return state.cancel ? fmt::format("cancelled by {}{}{}", state.cancel->actor,
                                         state.cancel->reason.empty() ? "" : ": ",

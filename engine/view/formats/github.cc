@@ -4,9 +4,9 @@
 
 #include <optional>
 
-#include "engine/advice/titled_text.h"
 #include "engine/base/ci_job.h"
 #include "engine/base/error.h"
+#include "engine/journal/shown_step.h"
 #include "engine/journal/stops/other_commit.h"
 #include "engine/view/errors/excerpt.h"
 #include "engine/view/errors/failure_card.h"
@@ -44,8 +44,7 @@ class GithubView final : public PlainView {
   void report(const Notice& notice, bool is_essential) override {
     PlainView::report(notice, is_essential);
     if (is_essential) {
-      const std::string text =
-          notice.label() + titled_message(titles_, settings().state_option.shown(notice.text));
+      const std::string text = notice.label() + settings().state_option.text(notice.text);
       err_.write_command(github_command("warning", "title=runbook", plain_text(text)));
     }
   }
@@ -100,7 +99,7 @@ class GithubView final : public PlainView {
     if (ended.error.is_null()) {
       return;
     }
-    const Error error = titled_error(titles_, Error::from_json(ended.error));
+    const Error error = Error::from_json(ended.error);
     const bool is_failure = ended.state == RunPhase::failed || ended.state == RunPhase::unknown;
     std::string properties;
     const std::string site = site_of(error.detail, state.find_step(error.path));
@@ -108,8 +107,9 @@ class GithubView final : public PlainView {
       properties = fmt::format("file={},line={},", github_property(site.substr(0, colon)),
                                github_property(site.substr(colon + 1)));
     }
-    const std::string title = code_text(error.code) +
-                              (error.path.empty() ? "" : " " + one_line(titles_.shown(error.path)));
+    const std::string title =
+        code_text(error.code) +
+        (error.path.empty() ? "" : " " + one_line(shown_step(state, error.path)));
     err_.write_command(github_command(is_failure ? "error" : "warning",
                                       properties + "title=" + github_property(title),
                                       plain_text(error.message)));

@@ -25,7 +25,6 @@ class JsonLinesView final : public View {
   }
   void begun(const std::string& run) override { ending_.begun(run); }
   void event(const Event& event, const RunState& state) override {
-    titles_.follow(event, state);
     OrderedJson line = to_json_line(event, ending_.run());
     if (std::holds_alternative<event::SessionEnded>(event.payload)) {
       if (!open_requests(state).empty()) {

@@ -4,7 +4,7 @@
 #include <cstddef>
 #include <utility>
 
-#include "engine/advice/titled_text.h"
+#include "engine/base/advice_text.h"
 #include "engine/view/resume_table.h"
 #include "engine/view/wording.h"
 
@@ -15,7 +15,7 @@ PlainView::PlainView(ViewOutput output)
       output_(std::move(output)),
       progress_(output_.style),
       ending_(output_),
-      transitions_(output_.state_option, titles_) {
+      transitions_(output_.state_option) {
   if (output_.is_verbose && output_.err.can_block()) {
     output_.err.write_behind();
   }
@@ -27,7 +27,6 @@ void PlainView::begun(const std::string& run) {
 }
 
 void PlainView::event(const Event& event, const RunState& state) {
-  titles_.follow(event, state);
   if (const auto said = transitions_.of(event, state)) {
     print_transition(format_line(event.time, said->what, said->text, said->color), event, state);
   }
@@ -58,20 +57,20 @@ void PlainView::progress(const std::vector<ActiveWork>& active, Timestamp time) 
 }
 
 void PlainView::notice(const Sentence& sentence) {
-  print_message("note", titled_message(titles_, output_.state_option.shown(sentence)));
+  print_message("note", output_.state_option.text(sentence));
 }
 
 void PlainView::report(const Notice& notice, bool /*is_essential*/) {
   const Sentence text = output_.state_option.shown(notice.text) + notice.details;
-  print_message("note", notice.label() + titled_message(titles_, text));
+  print_message("note", notice.label() + sentence_text(text));
 }
 
 void PlainView::log(const std::string& step, const std::string& text) {
-  print_message("log", step.empty() ? text : titles_.shown(step) + ": " + text);
+  print_message("log", step.empty() ? text : step + ": " + text);
 }
 
 void PlainView::resume(const KeptSteps& kept) {
-  for (const auto& [label, text] : resume_rows(titled_steps(titles_, kept))) {
+  for (const auto& [label, text] : resume_rows(kept)) {
     print_message(label, text);
   }
 }

@@ -51,7 +51,7 @@ class PlainView : public View {
   EndingPrinter ending_;
   Transitions transitions_;
   PromptLine asked_;
-  VerboseLines verbose_{titles_, *redactor, output_.style};
+  VerboseLines verbose_{*redactor, output_.style};
 };
 
 /// Returns such a view.

@@ -1,7 +1,6 @@
 #include "engine/view/formats/quiet.h"
 
 #include "engine/advice/suggested_commands.h"
-#include "engine/advice/titled_text.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/view/ending.h"
 #include "engine/view/prompt_line.h"
@@ -21,15 +20,10 @@ class QuietView final : public View {
     ending_.is_quiet = true;
   }
   void begun(const std::string& run) override { ending_.begun(run); }
-  void event(const Event& event, const RunState& state) override {
-    titles_.follow(event, state);
-    ending_.event(event, state);
-  }
+  void event(const Event& event, const RunState& state) override { ending_.event(event, state); }
   void report(const Notice& notice, bool is_essential) override {
     if (is_essential) {
-      err_.write(plain_text(notice.label() +
-                            titled_message(titles_, state_option_.shown(notice.text)) +
-                            notice.details) +
+      err_.write(plain_text(notice.label() + state_option_.text(notice.text) + notice.details) +
                  "\n");
     }
   }

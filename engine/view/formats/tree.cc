@@ -4,9 +4,9 @@
 
 #include <utility>
 
-#include "engine/advice/titled_text.h"
 #include "engine/base/duration.h"
 #include "engine/io/terminal/terminal_mode.h"
+#include "engine/journal/shown_step.h"
 #include "engine/view/diff_colors.h"
 #include "engine/view/ending.h"
 #include "engine/view/formats/tree_lines.h"
@@ -50,12 +50,12 @@ class TreeView final : public View {
         style_(output.style),
         screen_(output.err),
         ending_(output),
-        transitions_(output.state_option, titles_),
+        transitions_(output.state_option),
         state_option_(output.state_option),
         output_(output, *redactor),
         backlog_directory_(output.backlog_directory) {
     if (output.is_verbose) {
-      verbose_.emplace(titles_, *redactor, style_);
+      verbose_.emplace(*redactor, style_);
     }
     ending_.last_lines = [this](const std::string& step) { return output_.failure_lines(step); };
   }
@@ -67,11 +67,10 @@ class TreeView final : public View {
   }
 
   void event(const Event& event, const RunState& state) override {
-    titles_.follow(event, state);
     if (std::holds_alternative<event::SessionStarted>(event.payload)) {
       begin_session(event, state);
     } else if (const auto* finished = std::get_if<event::StepFinished>(&event.payload)) {
-      keep_ended(event, *finished);
+      keep_ended(event, *finished, state);
     } else if (const auto* ended = std::get_if<event::SessionEnded>(&event.payload)) {
       if (ended->state == RunPhase::ok) {
         keep_done(event, state);
@@ -124,12 +123,10 @@ class TreeView final : public View {
   }
 
   void log(const std::string& step, const std::string& line) override {
-    keep_said(step.empty() ? "log" : titles_.shown(step), line);
+    keep_said(step.empty() ? "log" : step, line);
   }
 
-  void resume(const KeptSteps& kept) override {
-    screen_.keep(resume_table(titled_steps(titles_, kept), style()) + "\n");
-  }
+  void resume(const KeptSteps& kept) override { screen_.keep(resume_table(kept, style()) + "\n"); }
 
   void prompt(const ShownPrompt* prompt) override {
     if (prompt == nullptr) {
@@ -161,7 +158,7 @@ class TreeView final : public View {
  private:
   void keep_notice(const Notice& notice) {
     for (const std::string& line :
-         notice_lines(notice, state_option_, titles_, screen_.size().columns - 1)) {
+         notice_lines(notice, state_option_, screen_.size().columns - 1)) {
       screen_.keep(paint(screen_text(line, style_.unicode), Color::wait, style_) + "\n");
     }
     draw();
@@ -231,7 +228,7 @@ class TreeView final : public View {
     }
   }
 
-  void keep_ended(const Event& event, const event::StepFinished& finished) {
+  void keep_ended(const Event& event, const event::StepFinished& finished, const RunState& state) {
     const LiveStep* step = steps_.find(event.step);
     const std::string time =
         step == nullptr ? ""
@@ -239,10 +236,10 @@ class TreeView final : public View {
     std::string remark;
     if (!has_result(finished.state)) {
       remark = finished.value.empty() ? std::string(state_name(finished.state))
-                                      : error_text(titled_error(titles_, finished.value.parse()));
+                                      : error_text(finished.value.parse());
     }
     const auto line = [&](std::string_view text) {
-      return ended_line(finished.state, titles_.shown(event.step), time, text, style_,
+      return ended_line(finished.state, shown_step(state, event.step), time, text, style_,
                         screen_.size().columns);
     };
     if (finished.state != State::failed || finished.value.empty()) {
@@ -302,7 +299,6 @@ class TreeView final : public View {
                     .now = now_,
                     .began = began_,
                     .meter = &meter_,
-                    .titles = &titles_,
                     .output = &output_};
     const std::vector<std::string> asked = prompt_lines(frame.size);
     frame.taken = asked.size() + screen_.held_rows();

@@ -153,9 +153,7 @@ class Layout {
     const State state = node.step != nullptr && node.step->waits ? State::waiting : State::running;
     line.add(state_symbol(state, style_), state_color(state)).add(" ");
     const std::size_t name = name_columns(frame_.size.columns);
-    const std::string path =
-        frame_.titles == nullptr ? std::string(node.path) : frame_.titles->shown(node.path);
-    const std::string label = screen_text(last_segment(path), style_.unicode);
+    const std::string label = screen_text(last_segment(node.path), style_.unicode);
     line.add(cut_middle(label, name + 2 - std::min(line.columns(), name), style_.unicode));
     return line;
   }

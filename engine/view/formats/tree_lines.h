@@ -4,7 +4,6 @@
 #include <string>
 #include <vector>
 
-#include "engine/journal/step_titles.h"
 #include "engine/view/formats/tree_steps.h"
 #include "engine/view/output/tree_output.h"
 #include "engine/view/progress_meter.h"
@@ -19,7 +18,6 @@ struct TreeFrame {
   Timestamp began = 0;    ///< of the session
   std::size_t taken = 0;  ///< lines that a question needs below
   const ProgressMeter* meter = nullptr;
-  const StepTitles* titles = nullptr;
   const TreeOutput* output = nullptr;
 };
 

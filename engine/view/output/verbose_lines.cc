@@ -64,7 +64,7 @@ std::string VerboseLines::unfinished(const CommandOutput& output, Timestamp now)
 std::string VerboseLines::prefixed(const std::string& step, std::string_view lines) {
   const auto found = running_.find(step);
   const bool is_named = found == running_.end() || found->second.is_concurrent;
-  const std::string name = screen_text(titles_.shown(step), style_.unicode);
+  const std::string name = screen_text(step, style_.unicode);
   const std::string prefix =
       paint("  " + (is_named && !name.empty() ? name + " " : "") + std::string(output_rule(style_)),
             Color::dim, style_);

@@ -7,7 +7,6 @@
 
 #include "engine/base/secrets/redactor.h"
 #include "engine/journal/command_output.h"
-#include "engine/journal/step_titles.h"
 #include "engine/view/style.h"
 
 namespace runbook {
@@ -17,9 +16,8 @@ std::string_view output_rule(const Style& style);
 
 class VerboseLines {
  public:
-  /// `titles` and `redactor` must outlive it.
-  VerboseLines(const StepTitles& titles, const Redactor& redactor, Style style)
-      : titles_(titles), redactor_(redactor), style_(style) {}
+  /// `redactor` must outlive it.
+  VerboseLines(const Redactor& redactor, Style style) : redactor_(redactor), style_(style) {}
 
   void event(const Event& event);
   /// Formats finished lines. Those of concurrent steps start with the step's name.
@@ -40,7 +38,6 @@ class VerboseLines {
 
   std::string prefixed(const std::string& step, std::string_view lines);
 
-  const StepTitles& titles_;
   const Redactor& redactor_;
   Style style_;
   std::map<std::string, Step> running_;

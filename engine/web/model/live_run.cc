@@ -14,6 +14,7 @@
 #include "engine/advice/next_commands.h"
 #include "engine/base/error.h"
 #include "engine/base/path.h"
+#include "engine/journal/shown_step.h"
 #include "engine/journal/submission.h"
 #include "engine/report/build_report.h"
 #include "engine/store/encrypted_event.h"
@@ -29,22 +30,21 @@ void remove_repaired_errors(RunView& run) {
   ReportModel& report = run.report;
   std::size_t removed = 0;
   for (const RunHistory::Decision& repair : run.history.repairs) {
-    const std::string path = run.title(repair.step);
+    const std::string path = run.step_name(repair.step);
     removed += std::erase_if(report.errors, [&path](const ReportError& error) {
       return !error.path.empty() && (is_under(path, error.path) || is_under(error.path, path));
     });
   }
   if (removed > 0 && report.errors.empty() && report.state != "waiting") {
     report.headline = "Waiting for a resume";
-    set_next_commands(report, steps_after_repair(run.state, run.id), run.facts, run.titles,
-                      run.text);
+    set_next_commands(report, steps_after_repair(run.state, run.id), run.facts, run.text);
   }
 }
 
 }  // namespace
 
-std::string repair_text(const RunHistory::Decision& repair, const StepTitles& titles) {
-  return fmt::format("{}: {}, waiting for a resume", titles.shown(repair.step), repair.action);
+std::string repair_text(const RunHistory::Decision& repair, const RunState& state) {
+  return fmt::format("{}: {}, waiting for a resume", shown_step(state, repair.step), repair.action);
 }
 
 RunView::RunView(const Site& site, Store& store, const RunRow& row, const RunHistoryReader& reader,
@@ -58,8 +58,7 @@ RunView::RunView(const Site& site, Store& store, const RunRow& row, const RunHis
       text([redactor = site.redactor(id, state)](std::string_view raw) {
         return redactor->redact(raw);
       }),
-      titles(state),
-      source{state, history, axis, text, titles, site.project.state / "runs" / id / "logs", driven},
+      source{state, history, axis, text, site.project.state / "runs" / id / "logs", driven},
       tree(step_tree(source)),
       loops(loop_progress(state)),
       outline(run_outline),
@@ -167,7 +166,7 @@ std::string LiveRun::repair_status() const {
     return {};
   }
   const auto repairs = reader_.history(false, 0).repairs;
-  return repairs.empty() ? "" : repair_text(repairs.back(), StepTitles(state()));
+  return repairs.empty() ? "" : repair_text(repairs.back(), state());
 }
 
 const RunView& LiveRun::view(Store& store) {

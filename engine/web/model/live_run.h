@@ -10,7 +10,8 @@
 #include <vector>
 
 #include "engine/journal/loops/loop_progress.h"
-#include "engine/journal/step_titles.h"
+#include "engine/journal/run_state.h"
+#include "engine/journal/shown_step.h"
 #include "engine/report/report_steps.h"
 #include "engine/web/model/run_outline.h"
 #include "engine/web/model/site.h"
@@ -27,8 +28,8 @@ struct RunView {
 
   /// Returns the step with this number, counted from 1. Rejects the request if there is none.
   const StepState& step(std::uint64_t number) const;
-  /// Returns the titles of a path, as text for a page.
-  std::string title(std::string_view path) const { return text.line(titles.shown(path)); }
+  /// Returns shown_step() as text for a page.
+  std::string step_name(std::string_view path) const { return text.line(shown_step(state, path)); }
   /// Returns the step's question if it can be answered now; otherwise null.
   const Question* open_question(const StepState& asking) const;
   /// Returns the number of such questions.
@@ -41,7 +42,6 @@ struct RunView {
   RunHistory history;
   TimeAxis axis;
   ReportText text;
-  StepTitles titles;
   ReportSource source;
   ReportModel report;  ///< report_overview()
   std::vector<StepNode> tree;
@@ -51,7 +51,7 @@ struct RunView {
 };
 
 /// Returns "STEP: marked as done, waiting for a resume".
-std::string repair_text(const RunHistory::Decision& repair, const StepTitles& titles);
+std::string repair_text(const RunHistory::Decision& repair, const RunState& state);
 
 class LiveRun {
  public:

@@ -10,7 +10,6 @@
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/first_event.h"
 #include "engine/journal/loops/loop_progress.h"
-#include "engine/journal/step_titles.h"
 #include "engine/session/run_search.h"
 
 namespace runbook::web {
@@ -22,7 +21,6 @@ constexpr Sequence kLongestExaminedRun = 50'000;
 
 RecipeOutline steps_and_loops(const RunState& state) {
   const LoopsByPath loops = loop_progress(state);
-  const StepTitles titles(state);
   RecipeOutline outline;
   std::set<std::string_view> listed;
   for (const StepState& step : state.steps) {
@@ -31,7 +29,7 @@ RecipeOutline steps_and_loops(const RunState& state) {
       outermost = loops.contains(path) ? path : outermost;
     }
     if (has_result(step.state) && !is_ending(step.path) && listed.insert(outermost).second) {
-      outline.steps.push_back({std::string(outermost), titles.shown(outermost)});
+      outline.steps.push_back({std::string(outermost)});
     }
   }
   return outline;

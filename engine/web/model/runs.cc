@@ -11,11 +11,10 @@
 #include <string>
 #include <utility>
 
-#include "engine/advice/titled_text.h"
 #include "engine/base/error.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/load.h"
-#include "engine/journal/step_titles.h"
+#include "engine/journal/shown_step.h"
 #include "engine/journal/waits/suspended_waits.h"
 #include "engine/session/opened_run.h"
 #include "engine/view/errors/stop_reason.h"
@@ -54,9 +53,8 @@ const StepState* step_with_open_question(const RunState& state, Timestamp now) {
 }
 
 std::string error_detail(const RunState& state, const Json& error) {
-  const StepTitles titles(state);
-  const std::string path = titles.shown(string_field(error, "path"));
-  return path + (path.empty() ? "" : ": ") + string_field(titled_error(titles, error), "message");
+  const std::string path = shown_step(state, string_field(error, "path"));
+  return path + (path.empty() ? "" : ": ") + string_field(error, "message");
 }
 
 std::string cancellation_detail(const RunState& state) {
@@ -88,7 +86,7 @@ std::string status_detail(const LiveRun& run, const std::string& shown, const St
     }
     const StepState* step = waiting_step(state, true);
     return step == nullptr
-               ? titled_message(StepTitles(state), waits_summary(suspended_waits(state)))
+               ? waits_summary(suspended_waits(state))
                : fmt::format("{}: {}, waiting for a resume", shown_step(state, step->path),
                              state.questions.at(step->path).answer->verdict);
   }

@@ -3,7 +3,6 @@
 #include <cstddef>
 #include <string>
 
-#include "engine/advice/titled_text.h"
 #include "engine/base/error.h"
 #include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/next_session.h"
@@ -36,7 +35,7 @@ struct DialogParts {
 DialogParts answer_dialog(const RunView& run, const StepState& step, const std::string& action) {
   const Question* question = run.open_question(step);
   if (question == nullptr) {
-    throw Error(Code::run_changed, run.title(step.path) + " is no longer waiting for an answer",
+    throw Error(Code::run_changed, run.step_name(step.path) + " is no longer waiting for an answer",
                 run.text.line(approval_text(run.state, step)));
   }
   Html body = html(
@@ -51,12 +50,11 @@ DialogParts answer_dialog(const RunView& run, const StepState& step, const std::
     body += html("<p>This makes the step fail.</p>");
   }
   body += text_field("reason", "Comment");
-  const std::string title = run.title(step.path);
-  const std::string subject =
-      title.starts_with("approve ") ? title.substr(title.find(' ') + 1) : title;
+  const std::string name = run.step_name(step.path);
+  const std::string subject = name.starts_with("approve ") ? name.substr(name.find(' ') + 1) : name;
   const std::string verb = answer_label(step, action);
   return {
-      step.kind == Kind::manual && action != "answer" ? verb + ": " + title : verb + " " + subject,
+      step.kind == Kind::manual && action != "answer" ? verb + ": " + name : verb + " " + subject,
       body, submit_button(action, verb, action == "deny" ? "danger" : "primary")};
 }
 
@@ -78,7 +76,7 @@ Html mark_fields(const RunView& run, const StepState& step) {
     if (call->said_done.has_value() && call->end != CallState::End::open) {
       fields += html("<p>This call counts as {}:</p><pre>{}</pre>",
                      {call->said_done.value_or(false) ? "done" : "not done",
-                      run.text.line(open_call_text(*call, run.titles), 1000)});
+                      run.text.line(open_call_text(*call), 1000)});
     }
     if (!has_unfinished_call(step)) {
       choices += mark_choice("call-done", "The call took effect.",
@@ -112,7 +110,7 @@ DialogParts repair_dialog(const RunView& run, const StepState& step, const std::
       "result", "Result",
       R"(Needed if the recipe reads the result: a JSON value, such as {"text": "1.4.0"}.)");
   const std::string verb = action == "skip" ? "Skip" : "Mark";
-  return {verb + " " + run.title(step.path), body, submit_button(action, verb, "primary")};
+  return {verb + " " + run.step_name(step.path), body, submit_button(action, verb, "primary")};
 }
 
 DialogParts resume_dialog(const Site& site, Store& store, const RunView& run, const Fields& query) {
@@ -253,7 +251,7 @@ Html open_calls_html(const RunView& run, const StepState& step) {
     uncertain.push_back(failed);
   }
   for (const CallState* call : uncertain) {
-    calls += html("<pre>{}</pre>", {run.text.line(open_call_text(*call, run.titles), 1000)});
+    calls += html("<pre>{}</pre>", {run.text.line(open_call_text(*call), 1000)});
   }
   return html_if("<p>This call may or may not have taken effect:</p>{}", calls);
 }

@@ -10,7 +10,6 @@
 #include "engine/advice/correction_answers.h"
 #include "engine/advice/input_answers.h"
 #include "engine/advice/next_commands.h"
-#include "engine/advice/titled_text.h"
 #include "engine/web/pages/form_fields.h"
 
 namespace runbook::web {
@@ -43,7 +42,7 @@ Html selection_fields(const RunView& run, const std::string& name) {
         {name, boxes});
   }
   for (const std::string& note : list.all_notes()) {
-    fields += html("<p>{}</p>", {run.text.line(titled_message(run.titles, note))});
+    fields += html("<p>{}</p>", {run.text.line(note)});
   }
   return fields;
 }
@@ -83,10 +82,10 @@ Html conflict_fields(const Site& site, Store& store, const RunView& run, const F
       }
       const std::string text =
           answer.preparation.empty() ? answer.answer_meaning() : answer.shown_meaning();
-      const std::string meaning = run.text.line(titled_message(run.titles, text), 2000);
+      const std::string meaning = run.text.line(text, 2000);
       if (answer_options(run.state, answer).empty()) {
         commands += html("<p>On the command line ({}):<br><code>{}</code></p>",
-                         {meaning, run.text.line(site.state_option.render(answer, run.titles))});
+                         {meaning, run.text.line(site.state_option.render(answer))});
         continue;
       }
       choices += html(
@@ -95,8 +94,7 @@ Html conflict_fields(const Site& site, Store& store, const RunView& run, const F
            conflict_answer_label(answer), meaning});
     }
     fields += html(R"(<fieldset><legend>Conflict in {}</legend><p>{}</p>{}{}{}{}{}</fieldset>)",
-                   {run.title(conflict.step),
-                    run.text.block(titled_message(run.titles, ForeignText{conflict.shown_text()})),
+                   {run.step_name(conflict.step), run.text.block(conflict.shown_text()),
                     html_if("<pre>{}</pre>", run.text.block(conflict.details)),
                     html_if("<p>{}</p>", must_choose(answers) ? kMustChoose : ""), choices,
                     asks_about_correction(run.state, conflict)

@@ -57,7 +57,7 @@ Html preview_row(const char* style, const char* verdict, const Html& steps, cons
 }
 
 Html unfinished_row(const RunView& run, const StepState& step, const std::set<std::string>& held) {
-  const std::string path = run.title(step.path);
+  const std::string path = run.step_name(step.path);
   if (is_tolerated(run.state, step)) {
     return preview_row("tolerated", "failed", path,
                        "Runs again only if you retry the tolerated failures.");
@@ -119,7 +119,7 @@ Html resume_preview(const RunView& run) {
     } else if (is_tolerated(run.state, *step)) {
       unfinished.push_back(step);
     } else if (!is_in_tolerated_item(run.state, step->path) && ++kept <= kListedKeptSteps) {
-      names += (kept > 1 ? ", " : "") + run.title(step->path) +
+      names += (kept > 1 ? ", " : "") + run.step_name(step->path) +
                (step->state == State::ok ? "" : " (" + report_step_state(run.source, *step) + ")");
     }
   }

@@ -78,7 +78,7 @@ Html enclosing_loops(const RunView& run, std::string_view step) {
       const LoopProgress& loop = found->second;
       bars = html(
           R"(<label class="loop"><b>{}: {}</b><progress value="{}" max="{}"></progress><span class="muted">{}</span></label>{})",
-          {run.title(path), loop.text(), loop.done, loop.total,
+          {run.step_name(path), loop.text(), loop.done, loop.total,
            run.text.line(latest_batch_text(run.state, path), 160), bars});
     }
   }

@@ -156,7 +156,7 @@ Html question_alert(Store& store, const RunView& run, const User& user, const St
   }
   const Html title =
       html(R"({} <span class="muted">needs {}{}</span>)",
-           {run.title(step.path), run.text.line(step.waiting_for.text()),
+           {run.step_name(step.path), run.text.line(step.waiting_for.text()),
             question.asked.expires == 0 ? "" : ", until " + zoned_time(question.asked.expires)});
   return alert_box("waiting", title,
                    html("{}{}", {question_review(run, step, question), controls}));
@@ -176,13 +176,13 @@ Html question_alerts(const Site& site, Store& store, const RunView& run, const U
       alerts +=
           ++count <= kShownQuestions ? question_alert(store, run, user, *step, question) : Html();
     } else if (!question.answer) {
-      alerts += alert_box("waiting", run.title(path) + ": expired",
+      alerts += alert_box("waiting", run.step_name(path) + ": expired",
                           html("<p>Resume the run to ask the question again.</p>"));
     } else if (!run.driven && run.report.state != "submitted") {
       reasons = reasons.empty() ? why_not_resumed(site, store, run, user, refusal) : reasons;
       alerts += alert_box(
           "waiting",
-          html("{}: {}, waiting for a resume", {run.title(path), question.answer->verdict}),
+          html("{}: {}, waiting for a resume", {run.step_name(path), question.answer->verdict}),
           reasons);
     }
   }
@@ -212,7 +212,7 @@ Html wait_alerts(const RunView& run, const User& user) {
     }
     const Html title =
         html(R"({} <span class="muted">waiting since {}{}</span>)",
-             {run.title(step->path), zoned_time(record.since),
+             {run.step_name(step->path), zoned_time(record.since),
               step->waiting_until == 0 ? "" : ", until " + zoned_time(step->waiting_until)});
     alerts += alert_box("waiting", title, body);
   }
@@ -223,7 +223,7 @@ Html repair_alerts(const RunView& run, const std::string& refusal) {
   Html alerts;
   for (const RunHistory::Decision& repair : run.history.repairs) {
     alerts += alert_box(
-        "waiting", run.text.line(repair_text(repair, run.titles)),
+        "waiting", run.text.line(repair_text(repair, run.state)),
         html("<p>{}: {}</p>{}", {run.text.line(repair.actor), run.text.line(repair.reason),
                                  html_if("<p>The resume was refused:</p><pre>{}</pre>", refusal)}));
   }
@@ -239,7 +239,7 @@ Html missing_result_alerts(const RunView& run, const User& user) {
   Html alerts;
   for (const Suggestion& mark : marks_with_result(run.state, run.id)) {
     alerts += alert_box(
-        "waiting", run.title(mark.step) + ": marked without a result",
+        "waiting", run.step_name(mark.step) + ": marked without a result",
         html(R"(<p>That may have caused the error. To add the result, mark it again.</p>{})",
              {html_if(R"(<div class="buttons">{}</div>)",
                       repair_buttons(run, user, *run.state.find_step(mark.step)))}));

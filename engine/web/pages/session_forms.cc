@@ -133,7 +133,7 @@ Html resume_choices(const RunView& run, const ResumeNeeds& needs) {
         "repeat",
         html(
             "Run the failed command in <b>{}</b> again, although its probe reports that it is done",
-            {run.title(step)}));
+            {run.step_name(step)}));
   }
   if (needs.is_elsewhere && !runs_on_cluster(run.state)) {
     fields += restoration_field(run.state);

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "engine/base/path.h"
+#include "engine/journal/shown_step.h"
 #include "engine/report/html_steps.h"
 #include "engine/web/model/search_text.h"
 
@@ -77,11 +78,11 @@ class StepRows {
     Html rows;
     std::size_t count = 0;
     for (const StepNode& node : run_.tree) {
-      const std::string title = run_.titles.shown(node.path);
-      const bool is_match = node.state == filter || path_matches(title, filter) ||
-                            (title != node.path && path_matches(node.path, filter));
+      const std::string name = shown_step(run_.state, node.path);
+      const bool is_match = node.state == filter || path_matches(name, filter) ||
+                            (name != node.path && path_matches(node.path, filter));
       if (node.step != nullptr && is_match && ++count <= kMoreChildren) {
-        rows += html("<li>{}</li>", {step_link(node, title)});
+        rows += html("<li>{}</li>", {step_link(node, name)});
       }
     }
     return html(R"(<ul>{}<li class="more muted">{}{}</li></ul>)",
@@ -163,7 +164,7 @@ class StepRows {
   }
 
   Html group_cells(const StepNode& node) const {
-    return cells(node, last_segment(run_.titles.shown(node.path)),
+    return cells(node, last_segment(node.path),
                  {.duration = report_duration(node.time.from, node.time.to),
                   .remark = group_count(node),
                   .bars = {run_.axis.bar(node.time, shown_state(node), "")}});
@@ -172,8 +173,7 @@ class StepRows {
   Html subtree(std::size_t index) {
     ++rows_;
     const StepNode& node = run_.tree[index];
-    Html row =
-        node.step == nullptr ? Html() : step_link(node, last_segment(run_.titles.shown(node.path)));
+    Html row = node.step == nullptr ? Html() : step_link(node, last_segment(node.path));
     if (!node.children.empty()) {
       const bool is_open = shown_children(index) > 0;
       const Html toggle =
@@ -182,7 +182,7 @@ class StepRows {
       row += node.step == nullptr
                  ? html(R"(<a class="step" {}>{}</a>)", {toggle, group_cells(node)})
                  : html(R"(<a class="toggle" {} aria-label="Steps in {}"></a>)",
-                        {toggle, run_.title(node.path)});
+                        {toggle, run_.step_name(node.path)});
       row += is_open ? children(index) : Html();
     }
     return html(R"(<li id="node-{}">{}</li>)", {index, row});

@@ -45,14 +45,6 @@ describe('project files on a cluster', () => {
     return { team, alice, run, job, resume };
   }
 
-  test('a job gets the step titles, even if Git ignores them', async (t) => {
-    const files = { '.gitignore': 'titles.yaml', 'titles.yaml': 'look: list the nodes\ngo: approve the release\n' };
-    const team = cluster.team(t);
-    const alice = await team.checkout("effect 'look' gate 'go'", { files });
-    const run = await alice.submit('--approve', 'approve the release');
-    await expectExit(team.job(run, 1)(), 0, /ok +list the nodes/, /approved +approve the release/);
-  });
-
   test('ignored Terraform inputs are rejected until include or exclude names them', async (t) => {
     const team = cluster.team(t);
     const loaded = ['terraform.tfvars', 'terraform.tfvars.json', 'a.auto.tfvars', 'a.auto.tfvars.json', 'override.tf', 'b.tf.json', 'c.tofu']

@@ -112,14 +112,13 @@ test('secrets and output stay out of messages, and Slack text is escaped', async
 step('<!channel> & co', function() fail(('x'):rep(490) .. p.token) end)`);
   project.write('loop.lua', `each('hosts', { 'a' }, function() require('process').sh 'echo private output; exit 1' end)`);
   project.write('http.lua', `step('get', function() require('http').get '${api.url.replace(HOOK, 'page')}' end)`);
-  project.write('titles.yaml', 'get: fetch the page');
   for (const recipe of ['secret.lua', 'loop.lua', 'http.lua']) await project.exits(1, 'run', recipe, ...PROD);
   await project.exits(0, ...night('a')); // success is not a default event
   const texts = hook.bodies.map((body) => JSON.parse(body).text);
   assert.equal(texts.length, 3);
   assert.match(texts[0], /\nStep: &lt;!channel&gt; &amp; co\n[^]*\nNext: runbook resume /);
   assert.match(texts[1], /Step: hosts\/a\nCause: .*status 1/);
-  assert.match(texts[2], /Step: fetch the page \(name: get\)\n/);
+  assert.match(texts[2], /Step: get\n/);
   assert.doesNotMatch(texts.join('\n'), /hunter|private output|[<>]|: \/services/);
 });
 

@@ -22,9 +22,8 @@ test('show lists the steps of a recipe, its libraries and the recipes that it ca
     later()`);
   project.write('lib/tasks.lua', "local VERB = 'dump ' return { dump = function(name) step(VERB .. name, function() end) end }");
   project.write('child.lua', "recipe { name = 'ops/child' } sleep('settle', '1s')");
-  project.write('titles.yaml', 'go: approve the release\n');
   assert.deepEqual(/Steps in the source.*\n([^]*)\n\nNext/.exec(await project.exits(0, 'show', 'r'))[1].split('\n').map((line) => line.trim()),
-    ['db/dump shop', 'approve the release  (gate)', 'hosts  (each)', 'hosts/…/drain', 'ops:child/settle  (sleep)', 'shift 10%']);
+    ['db/dump shop', 'go  (gate)', 'hosts  (each)', 'hosts/…/drain', 'ops:child/settle  (sleep)', 'shift 10%']);
   const { steps, outline } = JSON.parse(await project.exits(0, 'show', 'r', '-o', 'json'));
   assert.deepEqual([steps, outline.complete, outline.steps[1]], [[], true, { path: 'go', function: 'gate', site: 'r.lua:5' }]);
   assert.ok(!project.exists('acted') && !project.exists('.runbook'));
@@ -96,12 +95,11 @@ test('doctor checks a tool that only one value of a parameter needs', async (t) 
   await project.exits(0, ...boot, '-p', 'node=running');
 });
 
-test('--step and --until use titles, and the project state needs no confirmation', async (t) => {
+test('--step and --until name the step, and the project state needs no confirmation', async (t) => {
   const project = projectWith(t, "step('pay', function() state.put('k', 1) process.sh 'true' end) step('b', function() end)");
-  project.write('titles.yaml', 'pay: now pay the team\n');
-  const terminal = new TerminalRun(project, ['run', 'r', '--step', '--until', 'now pay the team']);
-  await terminal.answer(/next: now pay the team \(step\)/, 'y');
-  await terminal.answer(/next call in now pay the team:\n.*true/, 'y');
+  const terminal = new TerminalRun(project, ['run', 'r', '--step', '--until', 'pay']);
+  await terminal.answer(/next: pay \(step\)/, 'y');
+  await terminal.answer(/next call in pay:\n.*true/, 'y');
   await terminal.exits(0);
-  assert.match(await project.exits(0, 'resume', '--until', 'b'), /--until was now pay the team and/);
+  assert.match(await project.exits(0, 'resume', '--until', 'b'), /--until was pay and/);
 });

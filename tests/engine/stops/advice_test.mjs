@@ -127,23 +127,20 @@ test("a recipe's hint is unchanged outside runbook's commands, and its repeated 
   const hint = 'wallet send --to fund, then resume; read the team runbook status page';
   const p = project(t, `step('fund', function() effect 'paid' end)
     step('check', function() fail { 'no', hint = '${hint}; or runbook resume --rerun fund' } end)`);
-  p.write('titles.yaml', 'fund: fund transmitters\n');
   const output = (await p.exits(1, 'run', 'r.lua', '--state', 'st')).replace(RUN_ID, 'RUN');
-  assert.ok(output.includes(`${hint}; or runbook resume --state st --rerun 'fund transmitters'\n`), output);
-  assert.match(output, /warning +the hint's --rerun repeats "fund transmitters" \(not idempotent\)/);
+  assert.ok(output.includes(`${hint}; or runbook resume --state st --rerun fund\n`), output);
+  assert.match(output, /warning +the hint's --rerun repeats "fund" \(not idempotent\)/);
 });
 
-test('a changed input names its steps by their titles, in quotes', async (t) => {
+test('a changed input names its steps in quotes', async (t) => {
   const p = project(t, '');
-  p.write('titles.yaml', 'see what was asked: validate inputs\nuse it: configure\n');
   p.write('app.conf', 'one');
-  await p.fails(`for _, name in ipairs { 'see what was asked', 'use it' } do step(name, function() return fs.read 'app.conf' end) end
+  await p.fails(`for _, name in ipairs { 'validate inputs', 'configure' } do step(name, function() return fs.read 'app.conf' end) end
     step('check', verify)`);
   p.write('app.conf', 'two');
   const stop = await p.exits(11, 'resume');
   assert.match(stop, /app\.conf has changed since "validate inputs", "configure" used it/);
   assert.match(stop, /repeats "validate inputs", "configure"/);
-  assert.doesNotMatch(stop.replace(/.*r\.lua:\d+ .*/, ''), /see what was asked|use it/);
 
   const server = await serve(p);
   const { run } = await p.json('status');

@@ -21,12 +21,11 @@ async function expected(project) {
 
 test('a first run shows its remaining steps in its error report, in status and in the report', async (t) => {
   const project = projectWith(t, RELEASE);
-  project.write('titles.yaml', 'push: push the tag\n');
-  assert.match(await project.exits(10, 'run', 'r.lua'), /This cannot be undone\.\n +then +expected: tag, push the tag\n/);
-  assert.match(await project.exits(0, 'status'), /waiting +go live.*\n\nExpected next .*\n {2}tag\n {2}push the tag\n\n/);
+  assert.match(await project.exits(10, 'run', 'r.lua'), /This cannot be undone\.\n +then +expected: tag, push\n/);
+  assert.match(await project.exits(0, 'status'), /waiting +go live.*\n\nExpected next .*\n {2}tag\n {2}push\n\n/);
   assert.deepEqual(await expected(project), ['tag', 'push']);
-  assert.match(await project.exits(0, 'report', '--format', 'markdown'), /### Expected steps\n\n.*\n\n- `tag`\n- `push the tag`\n/);
-  assert.match(await project.exits(0, 'report'), /<h2>Expected steps<\/h2>[^]*>tag<[^]*>push the tag</);
+  assert.match(await project.exits(0, 'report', '--format', 'markdown'), /### Expected steps\n\n.*\n\n- `tag`\n- `push`\n/);
+  assert.match(await project.exits(0, 'report'), /<h2>Expected steps<\/h2>[^]*>tag<[^]*>push</);
   assert.doesNotMatch(await project.exits(10, 'resume', '-o', 'quiet'), /expected/);
   await project.exits(0, 'resume', '--approve', 'go live');
   assert.doesNotMatch(await project.exits(0, 'status'), /Expected/);

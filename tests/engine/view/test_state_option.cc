@@ -93,7 +93,7 @@ TEST_CASE("Only a sentence's commands and foreign text are completed", "[view]")
 TEST_CASE("A notice's final command has its own line, whatever its step is called", "[view]") {
   using Lines = std::vector<std::string>;
   const auto lines = [](const Sentence& text) {
-    return notice_lines(Notice::warning("kind", text), {}, {}, 40);
+    return notice_lines(Notice::warning("kind", text), {}, 40);
   };
   CHECK(lines(format_sentence("v1: runbook x is old: {}",
                               CommandLine{"resume", "7f3a", {{"--rerun", "1. build it"}}})) ==
