@@ -231,7 +231,7 @@ test('an undo accepts the file that a killed session has loaded', async (t) => {
   const project = projectWith(t, `${HEAD}
     step('check', function() sh { 'test "$STAGE" = live', reads = true } end)
     step('act', { undo = function() sh 'echo "undo $STAGE" >>seen' end }, function() sh 'echo "$STAGE" >>seen' end)
-    step('crash', function() sh { 'kill -9 $PPID', reads = true } end)`);
+    step('crash', function() sh { 'kill -9 $PPID', idempotent = true } end)`); // a read could start before `act` is committed
   await project.exits(1, 'run', 'r.lua');
   project.write('.env', 'STAGE=live\n');
   await project.exits(null, 'resume');

@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { KUBECONFIG } from '../../support/project.mjs';
+import { KUBECONFIG, runbook } from '../../support/project.mjs';
 import { StopProject } from './cases.mjs';
 
 const RECIPE = `local k = require('kubectl').cluster { context = 'test', namespace = 'web' }
 step('configure', function()
   local applied = k:apply { objects = { { apiVersion = 'v1', kind = 'ConfigMap', metadata = { name = 'app' } } } }
-  process.sh { 'if [ -e kill ]; then rm kill; kill -9 $PPID; fi', reads = true }
+  process.sh { 'if [ -e kill ]; then rm kill; kill -9 $PPID; fi', idempotent = true } -- waits until the apply is committed
   if applied[1].outcome ~= 'unchanged' then effect 'reload' end
 end)`;
 
@@ -72,6 +72,8 @@ return M`);
   return project;
 }
 
+// A read does not wait for the journal.
+const UNTIL_STEP_IS_STORED = `until '${runbook}' show @last --output json | grep step.started; do sleep 0.05; done`;
 const UNLESS_DONE = (rest) => `if fs.exists 'conf' then return { changed = false } end ${rest} return { changed = true }`;
 
 for (const [name, body, code, expected] of [
@@ -79,7 +81,7 @@ for (const [name, body, code, expected] of [
   ['fails after its command', UNLESS_DONE("run 'touch conf' run 'test -e online'"), 1, 'reload\n'],
   ['reloads by itself after fs.write, and fails', `if fs.write('conf', 'x').changed then run 'test -e online && echo inner >>effects' end
     return {}`, 1, 'inner\n'],
-  ['is killed in a read', 'process.sh { KILL, reads = true } return { changed = false }', null, ''],
+  ['is killed in a read', `process.sh { [[${UNTIL_STEP_IS_STORED}; ]] .. KILL, reads = true } return { changed = false }`, null, ''],
   ['fails in its first command', "run 'test -e online' return { changed = false }", 1, ''],
 ]) {
   test(`a function of the project's module that ${name} ${expected ? 'does not lose the' : 'causes no'} reload`, async (t) => {

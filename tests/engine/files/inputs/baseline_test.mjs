@@ -14,6 +14,8 @@ const service = (script) => `step('start', function() require('service').start {
   finally(function() require('service').stop { name = 's' } end)`;
 const KILL = step('check', 'test -e online || { sleep 0.03; kill -9 $PPID; }');
 const REWRITE = (files) => step('build', `test -e online || { sleep 0.03; echo own | tee ${files} >site/b; kill -9 $PPID; }`);
+// A read does not wait for the journal, so it must see an event before it kills the session.
+const untilStored = (type) => `until runbook show @last --output json | grep ${type}; do sleep 0.05; done`;
 const WAIT_FOR_REAPER = 'while test -s .runbook/runs/*/children.lock; do sleep 0.02; done';
 const OUTSIDE = '"$PWD.outside"';
 
@@ -97,11 +99,13 @@ describe('a resume asks, and one printed command gets past', { concurrency: 2 },
     'a deleted file after a kill': killed({ change: 'rm conf', finding: /conf was deleted after "use" read it/ }),
     'a reverted edit after a kill': killed({ steps: WRITE, change: 'git checkout -q conf', finding: /conf was deleted or reverted/ }),
     'a file of a finished command after a kill': {
-      steps: '', last: "step('load', function() process.sh 'cat conf >>out' process.sh { 'test -e online || { sleep 0.5; kill -9 $PPID; }', reads = true } end)", code: 137,
+      steps: '', code: 137,
+      last: `step('load', function() process.sh 'cat conf >>out' process.sh { 'test -e online || { ${untilStored('call.ended')}; kill -9 $PPID; }', reads = true } end)`,
       finding: /conf has changed since the finished/,
     },
     'an edit of a tracked file during a wait that is then killed': {
-      last: "wait_until('w', { timeout = '1m' }, function() return process.sh { 'test -e online || { sleep 0.5; echo new >conf; kill -9 $PPID; }', reads = true } end)",
+      last: `wait_until('w', { timeout = '1m' }, function()
+        return process.sh { 'test -e online || { ${untilStored('step.finished')}; sleep 0.03; echo new >conf; kill -9 $PPID; }', reads = true } end)`,
       code: 137, change: ':',
     },
     'a correction without a baseline': { ...ENV, change: 'rm .runbook/runs/*/baseline; echo new >.env' },
