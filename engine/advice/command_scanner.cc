@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "engine/base/advice_text.h"
+#include "engine/base/text/ansi_c_quoting.h"
 #include "engine/base/text/shown_text.h"
 
 namespace runbook {
@@ -50,6 +51,9 @@ ShellWord next_word(std::string_view text) {
     return word;
   }
   text.remove_prefix(1);
+  if (std::optional<AnsiCWord> quoted = read_ansi_c_word(text)) {
+    return {.value = std::move(quoted->value), .typed = text.substr(0, quoted->length)};
+  }
   std::size_t length = 0;
   while (text.starts_with('\'')) {
     const std::size_t close = text.find('\'', length + 1);

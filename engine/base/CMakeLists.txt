@@ -22,7 +22,7 @@ runbook_library(runbook_base HOT
     fs/installed.cc fs/local_path.cc library_error.cc log.cc fs/memory_file.cc fs/network_filesystem.cc shared_lease.cc
     state_keys.cc text/suggestion.cc text/synonyms.cc fs/temporary_directory.cc fs/text_file.cc url.cc text/value_outline.cc version_range.cc formats/csv.cc
     parse_budget.cc formats/yaml_input.cc
-    text/markdown_text.cc
+    text/markdown_text.cc text/ansi_c_quoting.cc
     formats/hcl_text.cc formats/toml.cc formats/yaml_question_marks.cc formats/yaml_quote.cc
     formats/yaml_reader.cc formats/yaml_scalar.cc formats/source_tree.cc formats/text_edit.cc formats/value_path.cc
     formats/yaml_writer.cc formats/written_values.cc secrets/secret_file.cc secrets/url_logins.cc

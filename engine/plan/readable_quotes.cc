@@ -1,7 +1,10 @@
 #include "engine/plan/readable_quotes.h"
 
 #include <cstddef>
+#include <optional>
 #include <string_view>
+
+#include "engine/base/text/ansi_c_quoting.h"
 
 namespace runbook {
 namespace {
@@ -44,6 +47,11 @@ std::string text_with_readable_quotes(const PlanItem& item) {
   }
   std::string out;
   for (std::string_view rest = item.text; !rest.empty();) {
+    if (const std::optional<AnsiCWord> word = read_ansi_c_word(rest)) {
+      out += rest.substr(0, word->length);
+      rest.remove_prefix(word->length);
+      continue;
+    }
     if (rest.front() != '\'' || rest.find('\'', 1) == std::string_view::npos) {
       out += rest.front();
       rest.remove_prefix(1);

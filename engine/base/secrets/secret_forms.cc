@@ -14,6 +14,7 @@
 #include "engine/base/json.h"
 #include "engine/base/numbers/hash.h"
 #include "engine/base/secrets/unescaped_text.h"
+#include "engine/base/text/ansi_c_quoting.h"
 #include "engine/base/text/utf8.h"
 
 namespace runbook {
@@ -138,30 +139,6 @@ std::string quoted_for_any_shell(std::string_view value) {
   return text;
 }
 
-/// Returns the letter by which C escapes a control character, or NUL if it has none.
-char control_letter(std::uint32_t character) {
-  constexpr std::string_view kLetters = "abtnvfr";
-  return character >= '\a' && character <= '\r' ? kLetters[character - '\a'] : '\0';
-}
-
-/// The inside of $'…', as Bash prints it. In the C locale, it also escapes all non-ASCII bytes.
-std::string ansi_c_quoted(std::string_view value, bool is_c_locale) {
-  std::string text;
-  for (const char c : value) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (c == '\'' || c == '\\') {
-      text += {'\\', c};
-    } else if (c == '\x1b' || control_letter(byte) != '\0') {
-      text += {'\\', c == '\x1b' ? 'E' : control_letter(byte)};
-    } else if (byte < ' ' || byte == 0x7F || (byte > 0x7F && is_c_locale)) {
-      text += fmt::format("\\{:03o}", byte);
-    } else {
-      text += c;
-    }
-  }
-  return text;
-}
-
 /// Removes the first character from the text, and returns it. REQUIRES: UTF-8, and not empty.
 std::uint32_t take_code_point(std::string_view& text) {
   const auto lead = static_cast<unsigned char>(text.front());
@@ -234,7 +211,8 @@ void add_shell(std::set<std::string>& forms, std::string_view value) {
   // Twice: a quoted command is quoted again for ssh or sudo.
   for (const std::string& once :
        {replace_each(value, '\'', R"('\'')"), quoted_for_any_shell(value)}) {
-    forms.insert({once, replace_each(once, '\'', R"('\'')"), quoted_for_any_shell(once)});
+    forms.insert({once, replace_each(once, '\'', R"('\'')"), quoted_for_any_shell(once),
+                  ansi_c_quoted(once, false)});
   }
   forms.insert(replace_each(value, '\'', R"('"'"')"));
   forms.insert(replace_each(value, '\'', R"(\')"));

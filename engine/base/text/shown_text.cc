@@ -4,6 +4,8 @@
 #include <optional>
 
 #include "engine/base/session_masking.h"
+#include "engine/base/text/ansi_c_quoting.h"
+#include "engine/base/text/utf8.h"
 
 namespace runbook {
 
@@ -136,6 +138,11 @@ std::string value_text(const Json& value) {
 std::string shell_word(std::string_view text) {
   if (!text.empty() && std::all_of(text.begin(), text.end(), is_plain_word)) {
     return std::string(text);
+  }
+  if (has_control_character(text)) {
+    // Both forms are among secret_forms(). Only the second escapes U+0080…U+009F.
+    const std::string escaped = ansi_c_quoted(text, false);
+    return "$'" + (has_control_character(escaped) ? ansi_c_quoted(text, true) : escaped) + "'";
   }
   std::string quoted = "'";
   for (const char c : text) {

@@ -2,8 +2,6 @@
 
 #include <fmt/core.h>
 
-#include <boost/algorithm/string/replace.hpp>
-
 #include "engine/base/log.h"
 #include "engine/base/session_masking.h"
 #include "engine/base/text/shown_text.h"
@@ -18,7 +16,7 @@ void log_command(int pid, std::string_view action, const std::vector<std::string
   std::string line = fmt::format("process {} {}:", pid, action);
   for (const std::string& argument : argv) {
     // Masked first, because quoting could disguise a secret.
-    line += ' ' + boost::replace_all_copy(shell_word(mask_session_secrets(argument)), "\n", "\\n");
+    line += ' ' + shell_word(mask_session_secrets(argument));
     if (!is_masking_session_secrets()) {
       break;
     }
