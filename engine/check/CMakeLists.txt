@@ -9,14 +9,12 @@ runbook_embed_bytecode(parser_source check_parser_files "" ${luacheck_folder}
 runbook_embed(standard_source check_standard_library ${CMAKE_CURRENT_SOURCE_DIR} standard.lua)
 runbook_embed_bytecode(check_source check_files check/ ${CMAKE_CURRENT_SOURCE_DIR}
   main.lua files.lua vocabulary.lua types.lua program.lua walker.lua statements.lua expressions.lua
-  shapes.lua declared.lua flows.lua names.lua calls.lua arguments.lua results.lua probes.lua comparisons.lua steps.lua slips.lua texts.lua spelling.lua near.lua step_paths.lua nested_recipes.lua
+  shapes.lua declared.lua flows.lua names.lua calls.lua arguments.lua results.lua probes.lua comparisons.lua steps.lua near.lua step_paths.lua nested_recipes.lua
   string_results.lua shell_scripts.lua sourced_scripts.lua rewrites.lua
   effect_sites.lua recipe_calls.lua rollouts.lua step_sites.lua
   replay/calls.lua replay/conflicts.lua replay/rollbacks.lua replay/targets.lua replay/trace.lua replay/values.lua replay/variables.lua
   replay/dropped_values.lua replay/kinds.lua)
-# Common English words, to tell words from slips of the pen.
-runbook_embed(english_source check_english_words ${CMAKE_SOURCE_DIR}/modules/eth ${CMAKE_SOURCE_DIR}/modules/eth/bip39_english.txt)
 runbook_library(runbook_check
-  SOURCES checker.cc parameter_annotations.cc prose.cc analyser.cc words.cc ${parser_source} ${check_source} ${standard_source} ${english_source} step_lookup.cc
+  SOURCES checker.cc parameter_annotations.cc analyser.cc ${parser_source} ${check_source} ${standard_source} step_lookup.cc
     recipe_calls.cc recipe_sources.cc declared_effects.cc
   LINK runbook_recipe)

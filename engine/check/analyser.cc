@@ -9,8 +9,8 @@
 #include <lua.hpp>
 
 #include "engine/base/embedded.h"
+#include "engine/base/error.h"
 #include "engine/base/text/synonyms.h"
-#include "engine/check/prose.h"
 #include "engine/lua/habits.h"
 
 namespace runbook {
@@ -156,10 +156,13 @@ int lua_is_file(lua_State* L) {
   return 1;
 }
 
-/// A Lua function, because most recipes never need the text.
-int lua_prose(lua_State* L) {
-  static const std::string prose = known_prose();
-  push_text(L, prose);
+/// A Lua function, because most recipes never need the codes.
+int lua_error_codes(lua_State* L) {
+  lua_newtable(L);
+  for (const CodeInfo& row : all_codes()) {
+    lua_pushboolean(L, 1);
+    lua_setfield(L, -2, code_text(row.code).c_str());
+  }
   return 1;
 }
 
@@ -199,8 +202,8 @@ void push_analysis(lua_State* L, const ProgramText& program, std::string_view wa
   lua_setfield(L, -2, "shows_null");
   set_text(L, "recipe", program.recipe);
   set_text(L, "parameters", program.parameters);
-  lua_pushcfunction(L, lua_prose);
-  lua_setfield(L, -2, "prose");
+  lua_pushcfunction(L, lua_error_codes);
+  lua_setfield(L, -2, "error_codes");
   set_text(L, "standard", check_standard_library().front().text);
   set_map(L, "files", program.files);
   set_map(L, "libraries", program.libraries);
@@ -316,7 +319,6 @@ std::vector<Suspicion> Analyser::analyse(const ProgramText& program) {
     found.push_back({{text_field(L_, "file"), number_field(L_, "line"), number_field(L_, "column"),
                       parse_code(text_field(L_, "code")).value_or(Code::internal),
                       text_field(L_, "message"), text_field(L_, "suggestion")},
-                     text_field(L_, "word"),
                      text_field(L_, "advice"),
                      flag_field(L_, "before_run")});
     lua_pop(L_, 1);

@@ -55,10 +55,9 @@ struct WrittenCall {
   bool is_ignored = false;          ///< its line has the comment "runbook: ignore"
 };
 
-/// A mistake, or a name that is one if no other file of the project has it.
+/// A mistake or a warning.
 struct Suspicion {
   Mistake mistake;
-  std::string word;         ///< empty: it is certain
   std::string advice;       ///< not empty: it is only a warning
   bool before_run = false;  ///< it rejects a run
 };

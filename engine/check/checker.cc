@@ -14,7 +14,6 @@
 #include "engine/base/text/byte_order_mark.h"
 #include "engine/check/analyser.h"
 #include "engine/check/parameter_annotations.h"
-#include "engine/check/words.h"
 #include "engine/lua/declared_module.h"
 #include "engine/lua/library_search.h"
 #include "engine/lua/required_sources.h"
@@ -98,10 +97,7 @@ std::vector<std::filesystem::path> lua_files_in(const std::filesystem::path& fol
 
 struct Checker::Impl {
   Impl(std::filesystem::path folder, ModuleList all, Annotations of_module)
-      : root(std::move(folder)),
-        modules(std::move(all)),
-        annotations(std::move(of_module)),
-        neighbours(root) {}
+      : root(std::move(folder)), modules(std::move(all)), annotations(std::move(of_module)) {}
 
   /// Adds the recipe's text, and the libraries and built-in modules that it requires.
   void gather(std::string text, ProgramText& program) {
@@ -230,15 +226,11 @@ struct Checker::Impl {
   std::vector<Mistake> check(ProgramText program, const std::filesystem::path& recipe) {
     std::map<std::string, std::string> loaded;
     const std::optional<Error> unreadable = read_header(program, recipe, loaded);
-    std::set<std::string> files;
-    for (const auto& [path, text] : program.files) {
-      files.insert(path);
-    }
     std::vector<Mistake> mistakes = program.undeclared;
     for (Suspicion& suspicion : analyser.analyse(program)) {
       if (const Mistake& at = suspicion.mistake; !suspicion.advice.empty()) {
         step_warnings.insert({at.file, at.line, at.column, at.message, suspicion.advice});
-      } else if (suspicion.word.empty() || !neighbours.have(suspicion.word, files)) {
+      } else {
         mistakes.push_back(std::move(suspicion.mistake));
       }
     }
@@ -259,7 +251,6 @@ struct Checker::Impl {
   lua::ReadSource source;
   std::set<std::string> warnings;
   std::set<StepWarning> step_warnings;
-  NeighbourWords neighbours;
   Analyser analyser;
 };
 

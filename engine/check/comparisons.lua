@@ -4,22 +4,13 @@
 local near = require 'check.near'
 local shapes = require 'check.shapes'
 
---- Returns the set of error codes that have a page.
-local function known_codes(program)
-  local codes = {}
-  for code in program.host.prose():gmatch '%f[%w]rb%d%d%d%d%f[%W]' do
-    codes[code:upper()] = true
-  end
-  return codes
-end
-
 --- Reports error codes that do not exist.
 local function check_codes(program)
   local codes
   for _, text in ipairs(program.texts) do
     local word = text.tree[1]
     if word:find '^RB%d%d%d%d$' then
-      codes = codes or known_codes(program)
+      codes = codes or program.host.error_codes()
       if not codes[word] then
         program:report(text.file, text.tree, 'RB0206', ('unknown error code %s'):format(word), near.best(word, codes))
       end

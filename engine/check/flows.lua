@@ -56,7 +56,6 @@ function flows.each(program, call)
   local options = #call.arguments > 3 and call.arguments[3]
   if options then
     call_field(program, call, options, 'check', { { classes = { [program.vocabulary.classes['each.Batch']] = true } } })
-    program:note('lookups', { whole = item, key = shapes.field(options, 'key'), found = {} }) -- key = 'name'
     for _, name in ipairs { 'key', 'renamed_from' } do
       call_field(program, call, options, name, { item })
     end

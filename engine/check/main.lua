@@ -16,8 +16,6 @@ local CHECKS = {
   require 'check.comparisons',
   require 'check.steps',
   require 'check.nested_recipes',
-  require 'check.slips',
-  require 'check.texts',
   require 'check.results',
   require 'check.string_results',
   require 'check.shell_scripts',
@@ -43,7 +41,7 @@ local files = {}
 --- @field libraries table<string, string> paths by the name that is required
 --- @field annotations table<string, string> by module; '' has those of the globals
 --- @field standard string annotations of what recipes have of Lua itself
---- @field prose fun(): string returns English text in lower case
+--- @field error_codes fun(): table<string, true>
 --- @field parameters string annotations of the recipe's parameters
 --- @field modules table<string, true> what can be required
 --- @field absent table<string, string> names of Lua that recipes have not, and what there is instead
@@ -60,20 +58,19 @@ local files = {}
 --- @field advice? string of a warning: how to change the step
 --- @field message string
 --- @field suggestion? string
---- @field word? string it is right after all if another file of the project has this word
 --- @field before_run? boolean it rejects a run
 
 --- In a library, these are often in code for other versions of Lua, which never runs.
 local PORTABILITY_CODES = { RB0204 = true, RB0302 = true, RB0303 = true }
 
-function Program:report(file, tree, code, message, suggestion, word)
+function Program:report(file, tree, code, message, suggestion)
   local key = ('%s:%d'):format(file.path, tree.offset)
   if not self.reported[key] and not file:is_ignored(tree) then
     self.reported[key] = true
     self.findings[#self.findings + 1] = {
       file = file.path, line = tree.line, column = file:column(tree), code = code, message = message,
-      suggestion = suggestion, word = word,
-      before_run = not (word or PORTABILITY_CODES[code] and file.path ~= self.path),
+      suggestion = suggestion,
+      before_run = not (PORTABILITY_CODES[code] and file.path ~= self.path),
     }
   end
 end

@@ -136,7 +136,6 @@ local function external_shapes(program)
 end
 
 return {
-  names_of = names_of,
   is_there = is_there,
 
   --- @param program Program

@@ -75,14 +75,13 @@ test('a clean check is cached until a library, a called recipe or a sourced scri
   assert.match(await project.exits(3, 'run', 'r.lua'), /env.sh:1 gives STAMP a new value in each call/);
 });
 
-test('guesses, portable libraries and ignored lines reject no run, even if the cache is unwritable', async (t) => {
-  const project = create(t, `local function host(options) return options.hsot end
-    step('a', function() return host { host = require 'portable' } end)
+test('portable libraries and ignored lines reject no run, even if the cache is unwritable', async (t) => {
+  const project = create(t, `step('a', function() return require 'portable' end)
     log(p.region or 'eu') -- runbook: ignore
     if not p.keep_data then run_recipe 'generated' end -- runbook: ignore`);
   project.write('lib/portable.lua', "if _VERSION == 'Lua 5.4' then return utf8, require 'lpeg' end return 'a'");
   project.write('.runbook/checked', '');
-  assert.match(await project.exits(3, 'check', 'r.lua'), /3 problems/);
+  assert.match(await project.exits(3, 'check', 'r.lua'), /2 problems/);
   assert.doesNotMatch(await project.exits(0, 'run', 'r.lua'), /warning/);
 });
 

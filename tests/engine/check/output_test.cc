@@ -53,11 +53,9 @@ TEST_CASE("GitHub gets an annotation at the place", "[check]") {
 
 TEST_CASE("A library is checked as the recipes use it", "[check]") {
   const Folder folder;
-  folder.write("lib/site.lua", "return function(options)\n  return options.hsot\nend\n");
-  folder.write("a.lua", "local site = require 'site'\nlog(site { host = 'a' })\n");
+  folder.write("lib/site.lua", "return function(fs)\n  return fs.raed 'a'\nend\n");
+  folder.write("a.lua", "local site = require 'site'\nlog(site(require 'fs'))\n");
   const Ran ran = run_runbook({"check", "lib/site.lua"}, folder.path());
   CHECK(ran.exit == 3);
-  CHECK(ran.out ==
-        "lib/site.lua:2:18: RB0206 possible typo: \"hsot\" is not defined or used anywhere else; "
-        "did you mean host?\n");
+  CHECK(ran.out == "lib/site.lua:2:13: RB0206 fs has no function \"raed\"; did you mean read?\n");
 }
