@@ -41,10 +41,16 @@ void check_segment(std::string_view name) {
   }
 }
 
+/// An escape of escape_key() counts as the character that the recipe wrote, also in a typed path.
 void check_length(std::string_view segment) {
-  if (segment.size() > kLongestSegment) {
-    refuse_name(segment,
-                fmt::format("is {} bytes long; the limit is {}", segment.size(), kLongestSegment));
+  std::size_t length = segment.size();
+  for (std::size_t at = segment.find('%'); at != std::string_view::npos;
+       at = segment.find('%', at + 1)) {
+    const std::string_view code = segment.substr(at + 1, 2);
+    length -= code == "2F" || code == "25" || code == "2A" || code == "3F" ? code.size() : 0;
+  }
+  if (length > kLongestSegment) {
+    refuse_name(segment, fmt::format("is {} bytes long; the limit is {}", length, kLongestSegment));
   }
 }
 

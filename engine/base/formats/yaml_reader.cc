@@ -335,7 +335,8 @@ std::vector<Json> read_documents(std::string_view text, std::string_view what, Y
     YAML::Parser parser(stream);
     while (parser.HandleNextDocument(reader)) {
       if (reader.count() > kMostDocuments) {
-        refuse(Code::yaml_invalid, fmt::format("{}: more than {} documents", what, kMostDocuments));
+        refuse(Code::yaml_invalid, fmt::format("{}: more than {} documents", what, kMostDocuments),
+               "split the text, or process it with an external program");
       }
     }
   } catch (const YAML::Exception& error) {

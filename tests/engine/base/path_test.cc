@@ -32,7 +32,7 @@ TEST_CASE("A key may hold anything printable, escaped", "[path]") {
   CHECK(key_segment("%2F") != key_segment("/"));
   expect_error(Code::step_name_invalid, [] { key_segment(""); });
   expect_error(Code::step_name_invalid, [] { key_segment("a\tb"); });
-  expect_error(Code::step_name_invalid, [] { key_segment(std::string(100, '/')); });
+  expect_error(Code::step_name_invalid, [] { key_segment(std::string(201, '/')); });
 }
 
 TEST_CASE("Paths are joined and taken apart", "[path]") {
