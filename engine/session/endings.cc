@@ -133,6 +133,10 @@ int exit_code(const Error& error, const RunState& state) {
     return exit > 0 && exit <= kHighestExit ? static_cast<int>(exit) : 1;
   }
   const int code = code_info(error.code).exit;
+  const StepState* step = state.find_step(error.path);
+  if (code == code_info(Code::usage).exit && step != nullptr && step->state == State::failed) {
+    return 1;  // the command line was valid, and the step may have had side effects
+  }
   return code == 1 && state.steps.empty() ? 3 : code;
 }
 

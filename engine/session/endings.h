@@ -7,7 +7,8 @@
 namespace runbook {
 
 /// Returns the exit code for an error that nobody handled: for fail() what its `exit` says, or 1;
-/// for others that of the error's code, but before the first step 3 in the place of 1.
+/// for others that of the error's code, but before the first step 3 in the place of 1, and for a
+/// failed step 1 in the place of 2.
 int exit_code(const Error& error, const RunState& state);
 
 /// Returns the report of a session that a failure has ended; the caller sets `run` in it.

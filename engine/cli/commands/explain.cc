@@ -99,7 +99,9 @@ std::string code_line(const CodeInfo& info) {
 }
 
 std::string code_page_text(Code code) {
-  return fmt::format("{}\nExit code: {}\n", code_page(code), code_info(code).exit);
+  const int exit = code_info(code).exit;
+  return fmt::format("{}\nExit code: {}{}\n", code_page(code), exit,
+                     exit == code_info(Code::usage).exit ? ", or 1 if it fails a step" : "");
 }
 
 std::string module_text(const Module& module) {

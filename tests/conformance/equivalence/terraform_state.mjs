@@ -82,7 +82,7 @@ export const terraform = {
     cp next.txt backend.tf
     exits 0 resume --approve move`),
   'terraform: a migration without the data directory of its source': editedBlock(`mv .terraform old
-    exits 2 resume --approve move
+    exits 1 resume --approve move
     grep -q 'did not move the state' session
     mkdir previous; mv old previous/.terraform; sed 's|/c"|/a"|' backend.tf >previous/backend.tf
     terraform -chdir=previous state pull >FILE; terraform state push FILE

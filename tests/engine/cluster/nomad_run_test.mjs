@@ -107,7 +107,7 @@ describe('a run on Nomad', { concurrency: 3 }, () => {
     const resource = `variable "size" { default = "small" }
       resource "terraform_data" "a" {\nprovisioner "local-exec" { command = "echo \${var.size} >> ${site.bob.path('applied')}" }\n}\n`;
     site.alice.write('infra/main.tf', resource);
-    const output = await site.exits(2, 'run', 'infra.lua', '--on', 'prod');
+    const output = await site.exits(1, 'run', 'infra.lua', '--on', 'prod');
     assert.match(output, /RB3705/);
     assert.ok(!site.bob.exists('applied'));
 

@@ -200,7 +200,7 @@ TEST_CASE("The real Hardhat on a chain that is not its configuration's is refuse
   project.url = node.url();
   const Ran ran = project.run();
   INFO(ran.err);
-  CHECK(ran.exit == 2);
+  CHECK(ran.exit == 1);
   CHECK_THAT(ran.err, ContainsSubstring("RB1055") && ContainsSubstring("1337"));
   CHECK(sent_by(node, kFirstAccount) == 0);
 }
@@ -235,7 +235,7 @@ TEST_CASE("An account that the network has no key for is refused before it sends
       "});\n");
   const Ran ran = project.run();
   INFO(ran.err);
-  CHECK(ran.exit == 2);
+  CHECK(ran.exit == 1);
   CHECK_THAT(ran.err, ContainsSubstring("RB1052") && ContainsSubstring("DOTENV_CONFIG_PATH"));
 }
 

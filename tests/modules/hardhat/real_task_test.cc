@@ -58,7 +58,7 @@ TEST_CASE("A configuration with an impossible account is refused by name", "[.ha
       "step('compile', function() hardhat.compile { env = { DEPLOYER_KEY = '0x1234' } } end)");
   const Ran ran = project.run();
   INFO(ran.err);
-  CHECK(ran.exit == 2);
+  CHECK(ran.exit == 1);
   CHECK_THAT(ran.err, ContainsSubstring("RB1052") && ContainsSubstring("private key too short"));
 }
 

@@ -64,7 +64,7 @@ scenario('nonces that cannot be read make the failure of a task unknown', [2],
 
 scenario('without accounts, a failure is unknown unless a repetition is harmless', [2], CALLS.run, async (project) => {
   Object.assign(project.env, { NO_ACCOUNTS: '1', THROW_AFTER: '0' });
-  for (const [options, exit] of [['', 1], [`network = 'typo'`, 2], [`network = 'n', idempotent = true`, 1], [`network = 'n'`, UNKNOWN]]) {
+  for (const [options, exit] of [['', 1], [`network = 'typo'`, 1], [`network = 'n', idempotent = true`, 1], [`network = 'n'`, UNKNOWN]]) {
     project.recipe(`hardhat.run { 'pay.js', compile = false, ${options} }`);
     const { code, output } = await project.runbook('run', 'r.lua', '--fresh');
     assert.equal(code, exit, output);

@@ -130,7 +130,7 @@ test('helm warnings', async (t) => {
     project.json('app/charts/lib/templates/old.yaml', { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'obsolete' } });
     project.library('2.0.0');
     await project.sh('helm dependency update app');
-    await project.isRejected(2, /RB3301.*every version of lib .*lib\/, lib-2\.0\.0\.tgz/);
+    await project.isRejected(1, /RB3301.*every version of lib .*lib\/, lib-2\.0\.0\.tgz/);
     await project.sh('rm -r app/charts/lib; cp -R lib app/charts');
     await project.succeeds();
   });
@@ -157,11 +157,11 @@ test('helm warnings', async (t) => {
       ["values = { ['lib.auth.enabled'] = false }", /"lib\.auth\.enabled"/],
     ]) {
       project.recipe(options);
-      await project.isRejected(2, message);
+      await project.isRejected(1, message);
     }
     project.recipe("values = { ['sel.role'] = 'web' }");
     project.write('r.lua', project.read('r.lua').replace('./app', './app-1.0.0.tgz'));
-    await project.isRejected(2, /"sel\.role"/);
+    await project.isRejected(1, /"sel\.role"/);
     project.recipe("values = { annotations = { ['prometheus.io/scrape'] = 'true' }, ['app.ini'] = 'c', ['app.conf'] = 'd', ['other.key'] = 1 }");
     await project.succeeds();
   });
@@ -232,12 +232,12 @@ test('helm warnings', async (t) => {
         await project.succeeds();
         project.library('2.0.0', required);
         await project.sh('mv app/charts old; helm dependency update app; rm -r app/charts; cp -R old app/charts');
-        const output = await project.isRejected(2, /RB3301.*lib 2\.0\.0, but/);
+        const output = await project.isRejected(1, /RB3301.*lib 2\.0\.0, but/);
         await project.sh(new RegExp(`helm dependency ${command} [^;]+`).exec(output)[0]);
         await project.exits(0, 'runbook resume');
         assert.equal(await project.liveLibrary(), '2.0.0');
         await project.sh('cp old/* app/charts');
-        assert.match(await project.run(2), /every version of lib .*lib-1\.0\.0\.tgz, lib-2\.0\.0\.tgz/);
+        assert.match(await project.run(1), /every version of lib .*lib-1\.0\.0\.tgz, lib-2\.0\.0\.tgz/);
       });
     }
 

@@ -65,7 +65,7 @@ job "meta" {
   project.folder.write("jobs/meta.nomad.hcl", "job \"meta\" {\n  meta { x = file(\"none\") }\n}\n");
   const Ran missing = run_runbook({"run", "r.lua"}, project.folder.path(), environment);
   INFO(missing.err);
-  CHECK(missing.exit == 2);
+  CHECK(missing.exit == 1);
   CHECK_THAT(missing.err,
              ContainsSubstring("RB3605") && ContainsSubstring("does not declare a variable"));
 }

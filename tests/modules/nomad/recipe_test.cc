@@ -206,7 +206,7 @@ TEST_CASE("HCL is read by the cluster, and its mistakes name file, line and vari
   CHECK(read.exit == 0);
   const Ran broken = plan("'web.nomad.hcl'", "job \"x\" {");
   INFO(broken.err);
-  CHECK(broken.exit == 2);
+  CHECK(broken.exit == 1);
   CHECK_THAT(broken.err, ContainsSubstring("RB3605") && ContainsSubstring("web.nomad.hcl:1,"));
   const Ran misspelled = plan("'web.nomad.hcl', variables = { imge = 'web:2' }", job_file);
   INFO(misspelled.err);
@@ -227,7 +227,7 @@ TEST_CASE("What the API does not do with a job file needs the program, and that 
   environment["PATH"] = project.folder.path().string();  // no nomad
   const Ran ran = run_runbook({"run", "r.lua"}, project.folder.path(), environment);
   INFO(ran.err);
-  CHECK(ran.exit == 2);
+  CHECK(ran.exit == 1);
   CHECK_THAT(ran.err, ContainsSubstring("RB3605") && ContainsSubstring("install the nomad CLI"));
   CHECK_THAT(ran.err, ContainsSubstring(reads ? "web.nomad.hcl reads other files with file()"
                                               : "web.nomad.hcl has variables, which the API"));

@@ -113,7 +113,7 @@ test('nomad updates', async (t) => {
     project.write('B', 'root');
     assert.match(await deploy(project, true), /Meta\[b\]: root/);
     project.write('jobs/A', 'beside');
-    assert.match(await project.run(2), /different contents/);
+    assert.match(await project.run(1), /different contents/);
     assert.match(await project.exits(0, 'mv B jobs; runbook resume'), /Meta\[a\]: none -> beside/);
   });
 
@@ -127,7 +127,7 @@ test('nomad updates', async (t) => {
     project.write('VERSION', '2.0');
     for (const path of ['"VERSION"', 'upper("version")', '"${upper("version")}"']) {
       writeJob(project, { job: `meta { tag = try(file(${path}), "dev") }` });
-      assert.match(await project.run(2, '--fresh'), /hides that error.*install the nomad CLI/);
+      assert.match(await project.run(1, '--fresh'), /hides that error.*install the nomad CLI/);
     }
   });
 });

@@ -79,7 +79,7 @@ test('an interrupted apply is not repeated without its local state', async (t) =
   const site = new Checkouts(t, { recipe: DIRECT });
   await site.interrupt([]);
   assert.match(await site.exits('b', 11, 'resume'), /terraform\.apply/);
-  const refusal = await site.exits('b', 2, 'resume', '--rerun', 'apply', '--accept-files');
+  const refusal = await site.exits('b', 1, 'resume', '--rerun', 'apply', '--accept-files');
   assert.match(refusal, /infra\/terraform\.tfstate is missing[^]*\/a\/infra\/terraform\.tfstate/);
   site.made('first');
   await site.top.sh('cp unreachable/infra/terraform.tfstate b/infra');
@@ -114,7 +114,7 @@ test('the local state of a killed terraform is required', { skip: PROGRAM === 't
   const killed = new Checkouts(t, { recipe: DIRECT });
   await killed.interrupt([], { killsTerraform: true });
   assert.match(await killed.exits('b', 11, 'resume'), /terraform\.tfstate is missing[^]*copy /);
-  assert.match(await killed.exits('b', 2, 'resume', '--rerun', 'apply'), /terraform\.tfstate is missing/);
+  assert.match(await killed.exits('b', 1, 'resume', '--rerun', 'apply'), /terraform\.tfstate is missing/);
   killed.made('first');
 });
 
@@ -122,7 +122,7 @@ test('the local state of a finished apply is required', async (t) => {
   const site = new Checkouts(t, { recipe: `${DIRECT}\ngate 'go'\nstep('again', function() infra:apply() end)` });
   await site.exits('a', 10, 'run', 'r.lua');
   await site.exits('b', 12, 'resume', '--approve', 'go');
-  await site.exits('b', 2, 'resume', '--rerun', 'apply');
+  await site.exits('b', 1, 'resume', '--rerun', 'apply');
   site.made('first', 'second');
 });
 
@@ -135,7 +135,7 @@ test('a failed apply does not continue with an older state', async (t) => {
   await site.exits('a', 1, 'resume');
   await site.top.sh('cp -a a/.runbook b; rm fail');
   assert.match(await site.exits('b', 12, 'resume'), /RB1225[^]*infra\/terraform\.tfstate/);
-  assert.match(await site.exits('b', 2, 'resume', '--accept-files'), /has serial \d+[^]*last used serial \d+/);
+  assert.match(await site.exits('b', 1, 'resume', '--accept-files'), /has serial \d+[^]*last used serial \d+/);
   await site.top.sh('cp a/infra/terraform.tfstate b/infra');
   await site.exits('b', 0, 'resume', '--accept-files');
   site.made('first', 'second');
@@ -149,7 +149,7 @@ step('apply', function() infra:apply() end)`;
   const site = new Checkouts(t, { recipe });
   await site.exits('a', 10, 'run', 'r.lua');
   assert.match(await site.exits('b', 12, 'resume'), /terraform\.tfstate\.d\/staging\/terraform\.tfstate is missing/);
-  await site.exits('b', 2, 'resume', '--accept-files', '--approve', 'go');
+  await site.exits('b', 1, 'resume', '--accept-files', '--approve', 'go');
   await site.top.sh('cp -a unreachable/infra/terraform.tfstate.d b/infra');
   await site.exits('b', 0, 'resume');
   site.made('second');

@@ -87,7 +87,7 @@ local infra = terraform.workspace { cwd = "infra", workspace = "stagin" }
 step("plan", function() return infra:plan() end)
 )");
   const Ran ran = project.type({"run", "typo.lua"});
-  CHECK(ran.exit == 2);
+  CHECK(ran.exit == 1);
   CHECK_THAT(ran.err, ContainsSubstring("RB3503") && ContainsSubstring("did you mean staging?"));
   CHECK_THAT(project.terraform({"workspace", "list"}).out, !ContainsSubstring("stagin\n"));
 }

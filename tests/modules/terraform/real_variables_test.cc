@@ -181,7 +181,7 @@ TEST_CASE("A missing or invalid variables file stops the command", "[.terraform]
     project.configure("prod.tfvars", "stage = “prod”\n");
   }
   const Ran ran = project.type({"run", "r.lua"});
-  CHECK(ran.exit == 2);
+  CHECK(ran.exit == 1);
   CHECK_THAT(ran.err, ContainsSubstring("RB3501") && ContainsSubstring("prod.tfvars"));
   CHECK(project.ledger().empty());
 }

@@ -247,7 +247,7 @@ test('the gate prints the whole diff, the commands in the hints work, and local 
   const working = site.read(file);
   site.write(file, working.replaceAll('cidr_block', 'cidr_blocc'));
   const flags = answers.map((word) => `'${word}'`).join(' ');
-  const failed = await exits(2, `${command()} ${flags}`);
+  const failed = await exits(1, `${command()} ${flags}`);
   assert.doesNotMatch(failed, /runbook rewind|runbook resume.* --from/);
   site.write(file, working);
   const rerun = typed(failed, /after an edit of the repository, run: runbook (resume .*)/);

@@ -44,7 +44,7 @@ test('without the team key, no non-idempotent call and no handler records a cred
   const copy = alice.read('copy');
   assert.ok(copy.includes(DATA.apiKey), copy);
   alice.write('ready', '');
-  assert.match(await alice.exits(2, 'resume'), /RB1321/);
+  assert.match(await alice.exits(1, 'resume'), /RB1321/);
   assert.equal(alice.read('copy'), copy);
   await alice.exits(0, 'resume', '--rerun', 'change');
 
