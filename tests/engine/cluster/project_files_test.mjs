@@ -325,14 +325,14 @@ describe('project files on a cluster', () => {
 
   test('a job generates no key outside the project', async (t) => {
     const { team, job } = await submitted(t, "step('key', function() require('eth').random_key { path = '../outside.key' } end)");
-    assert.match(unwrapped(await job(2, /RB3705/)), /only copy of the new key would be lost.*outside\.key/);
+    assert.match(unwrapped(await job(1, /RB3705/)), /only copy of the new key would be lost.*outside\.key/);
     assert.equal(await team.node.sh('find . -name outside.key'), '');
   });
 
   test('a job generates no key whose path contains a secret', async (t) => {
     const { team, job } = await submitted(t, `local name = secret('name', { file = 'name' })
       step('key', function() require('eth').random_key { path = name .. '.key' } end)`, { files: { name: 'private-name' } });
-    assert.match(unwrapped(await job(2, /RB3705/)), /its path contains a secret/);
+    assert.match(unwrapped(await job(1, /RB3705/)), /its path contains a secret/);
     assert.equal(await team.node.sh('find . -name private-name.key'), '');
   });
 
