@@ -31,7 +31,7 @@ bool needs_judgement(const CallState* call) {
   return call != nullptr && !Error::from_json(call->error).detail.contains("repeatable");
 }
 
-using Rank = Suggestion::Rank;
+using Rank = RankedAnswer::Rank;
 
 constexpr const char* kReason = "--reason '...'";
 
@@ -84,8 +84,8 @@ bool has_uncertain_call(const RunState& state, const StepState& step) {
 }
 
 /// What helps after this failure, before all else.
-Suggestion first_after_failure(const RunState& state, const std::string& run,
-                               const StepState* failed) {
+RankedAnswer first_after_failure(const RunState& state, const std::string& run,
+                                 const StepState* failed) {
   const std::string_view code = string_field(state.error, "code");
   if (code == code_text(Code::step_marked_failed) && failed != nullptr) {
     if (!once_steps_text(state, repeated_in_steps(state, {failed->path})).empty()) {
@@ -98,10 +98,10 @@ Suggestion first_after_failure(const RunState& state, const std::string& run,
                             "runs " + shown_step(state, failed->path) + " again");
   }
   if (failed == nullptr && code == code_text(Code::parameters_invalid)) {
-    return continuation(state, run, "continues after you correct the parameters");
+    return continuing(state, run, "continues after you correct the parameters");
   }
   if (failed == nullptr && code == code_text(Code::tool_missing)) {
-    return continuation(state, run, "continues after you install the tool");
+    return continuing(state, run, "continues after you install the tool");
   }
   if (failed != nullptr && !is_ending(failed->path) &&
       needs_judgement(partly_done_call(state, *failed))) {
@@ -127,26 +127,27 @@ bool is_failed_check(const StepState& failed) {
 }
 
 /// A failed run can also be taken back, as far as its steps say how.
-void add_undo(Suggestions& steps, const RunState& state, const std::string& run) {
+void add_undo(RankedAnswers& steps, const RunState& state, const std::string& run) {
   const std::vector<const StepState*> done = steps_to_undo(state);
   if (!done.empty()) {
     const std::string names = done.size() == 1
                                   ? shown_step(state, done.front()->path)
                                   : fmt::format("the {} steps that support undo", done.size());
-    steps.push_back(Suggestion{"undo", run, "rolls back " + names}.ranked(Rank::alternative));
+    steps.push_back(RankedAnswer{"undo", run, "rolls back " + names}.ranked(Rank::alternative));
   }
 }
 
-Suggestions with_ways_out(const RunState& state, const std::string& run, const Suggestion& first) {
-  Suggestions steps{first, {"cancel", run, "cancels the run"}};
+RankedAnswers with_ways_out(const RunState& state, const std::string& run,
+                            const RankedAnswer& first) {
+  RankedAnswers steps{first, {"cancel", run, "cancels the run"}};
   add_undo(steps, state, run);
   return steps;
 }
 
 /// The recipe caught the failure of a step, and then failed, as it would in every resume. If its
 /// reaction may have reverted earlier steps, whose results a rewind keeps, only a new run helps.
-Suggestions steps_if_caught(const RunState& state, const std::string& run,
-                            const StepState* failed) {
+RankedAnswers steps_if_caught(const RunState& state, const std::string& run,
+                              const StepState* failed) {
   const std::string_view code = string_field(state.error, "code");
   const bool is_mistake = failed == nullptr && code == code_text(Code::lua_error);
   const bool gave_up = failed != nullptr || is_mistake || code == code_text(Code::recipe_failed);
@@ -159,9 +160,9 @@ Suggestions steps_if_caught(const RunState& state, const std::string& run,
   if (failed != nullptr && !has_reacted) {
     return {};
   }
-  Suggestions steps;
+  RankedAnswers steps;
   if (is_mistake) {  // or the recipe's own words: error 'it is rolled back'
-    steps.push_back(continuation(state, run, "continues after you fix the recipe"));
+    steps.push_back(continuing(state, run, "continues after you fix the recipe"));
   }
   if (has_reacted && rewind_keeps_work(state, *caught)) {
     steps.push_back({"cancel", run,
@@ -177,8 +178,8 @@ Suggestions steps_if_caught(const RunState& state, const std::string& run,
 
 /// Returns the choices if the recipe has called `fail` outside its steps, and a resume has done
 /// nothing but reach it again, because the finished steps keep their results.
-Suggestions steps_if_failed_again(const RunState& state, const std::string& run,
-                                  const StepState* failed) {
+RankedAnswers steps_if_failed_again(const RunState& state, const std::string& run,
+                                    const StepState* failed) {
   if (failed != nullptr || string_field(state.error, "code") != code_text(Code::recipe_failed) ||
       state.starts.size() < 2) {
     return {};
@@ -189,17 +190,17 @@ Suggestions steps_if_failed_again(const RunState& state, const std::string& run,
   if (std::ranges::any_of(state.steps, ran_in_this_session)) {
     return {};
   }
-  Suggestions steps = {
+  RankedAnswers steps = {
       {"cancel", run,
        "ends the run, whose finished steps keep their results; a new run starts over" +
            new_run_repeats(state, " and may repeat ")},
-      continuation(state, run, "if you have changed the recipe or the cause of its failure")};
+      continuing(state, run, "if you have changed the recipe or the cause of its failure")};
   add_undo(steps, state, run);
   add_steps_for_changed_files(steps, state, run);
   return steps;
 }
 
-Suggestion call_done_suggestion(const std::string& run, const StepState& failed) {
+RankedAnswer call_done_suggestion(const std::string& run, const StepState& failed) {
   return mark_suggestion(run, failed.path, "call-done",
                          "if its work is done: a resume continues after the command");
 }
@@ -211,19 +212,19 @@ bool offers_call_done(const RunState& state, const StepState& failed) {
 }
 
 /// Returns the answers for a failed command that was not repeated.
-Suggestions steps_for_unconfirmed(const RunState& state, const std::string& run,
-                                  const StepState& failed) {
+RankedAnswers steps_for_unconfirmed(const RunState& state, const std::string& run,
+                                    const StepState& failed) {
   const bool looks_done = Error::from_json(state.error).detail.value("looks_done", false);
   const CallState* call = failed_command(state, failed);
   if (!looks_done && call != nullptr && !finished_commands(call->error).empty()) {
-    Suggestions steps = steps_for_partial_script(state, run, failed);
+    RankedAnswers steps = steps_for_partial_script(state, run, failed);
     steps.push_back({"cancel", run, "ends the run without repeating anything"});
     return steps;
   }
-  const Suggestion repeat = repeat_of_failed_command(state, run);
-  Suggestions steps{looks_done ? repeat.with("--repeat", failed.path) : repeat,
-                    call_done_suggestion(run, failed),
-                    {"cancel", run, "ends the run without repeating anything"}};
+  const RankedAnswer repeat = repeat_of_failed_command(state, run);
+  RankedAnswers steps{looks_done ? repeat.with("--repeat", failed.path) : repeat,
+                      call_done_suggestion(run, failed),
+                      {"cancel", run, "ends the run without repeating anything"}};
   if (looks_done) {
     std::swap(steps[0], steps[1]);
   }
@@ -232,7 +233,7 @@ Suggestions steps_for_unconfirmed(const RunState& state, const std::string& run,
 }
 
 /// Returns the command that the error names because a resume would fail in the same way.
-std::optional<Suggestion> repair_of_error(const RunState& state, const std::string& run) {
+std::optional<RankedAnswer> repair_of_error(const RunState& state, const std::string& run) {
   const std::optional<Repair> repair = Error::from_json(state.error).repair();
   const StepState* step = repair ? state.find_step(repair->step) : nullptr;
   if (step == nullptr || !has_result(step->state)) {
@@ -243,20 +244,20 @@ std::optional<Suggestion> repair_of_error(const RunState& state, const std::stri
 }
 
 /// Adds the alternatives to a resume after a step of the recipe has failed.
-void add_alternatives(Suggestions& steps, const RunState& state, const std::string& run,
+void add_alternatives(RankedAnswers& steps, const RunState& state, const std::string& run,
                       const StepState& failed) {
   for (const Rollback& rollback : open_rollbacks(state)) {
     steps.push_back(
         rewind_suggestion(state, run, rollback.restart, "if the change was rolled back"));
   }
   append(steps, reruns_for_missing_file(state, run, failed, error_of_step(failed)));
-  const Suggestions rewinds = ways_back(state, run, failed);
+  const RankedAnswers rewinds = ways_back(state, run, failed);
   if (!rewinds.empty() && error_of_step(failed).detail.contains("needs_rewind")) {
     steps.clear();  // a resume would read the same failure again
   }
   append(steps, rewinds);
   if (!is_failed_check(failed)) {
-    Suggestions marks = steps_for_failed(failed, run);
+    RankedAnswers marks = steps_for_failed(failed, run);
     if (offers_call_done(state, failed)) {
       marks.front().rank = Rank::unlisted;  // it would omit the rest of the step
     }
@@ -266,7 +267,7 @@ void add_alternatives(Suggestions& steps, const RunState& state, const std::stri
     }
   }
   if (is_stuck(state, failed)) {
-    steps.push_back(Suggestion{"cancel", run, "cancels the run"}.ranked(Rank::alternative));
+    steps.push_back(RankedAnswer{"cancel", run, "cancels the run"}.ranked(Rank::alternative));
   }
 }
 
@@ -304,32 +305,32 @@ std::vector<const StepState*> reactions_to(const RunState& state, const StepStat
   return reactions;
 }
 
-Suggestion way_on(const RunState& state, const std::string& run, const StepState* failed) {
+RankedAnswer way_on(const RunState& state, const std::string& run, const StepState* failed) {
   if (failed != nullptr && failed->state == State::pending) {  // a rewind has discarded the failure
     const std::vector<const StepState*> unfinished = next_session(state).unfinished;
     failed = unfinished.empty() ? nullptr : unfinished.front();
   }
   const std::string at = failed == nullptr ? "" : " at " + shown_step(state, failed->path);
   const bool undoes = is_being_undone(state);
-  return continuation(state, run,
-                      (undoes         ? "continues the undo"
-                       : state.cancel ? "continues the cancellation"
-                                      : "continues") +
-                          at);
+  return continuing(state, run,
+                    (undoes         ? "continues the undo"
+                     : state.cancel ? "continues the cancellation"
+                                    : "continues") +
+                        at);
 }
 
-Suggestion mark_suggestion(const std::string& run, const std::string& step, const char* verdict,
-                           std::string meaning) {
+RankedAnswer mark_suggestion(const std::string& run, const std::string& step, const char* verdict,
+                             std::string meaning) {
   return {"mark", run, std::move(meaning), step, {verdict}, {{kReason}}};
 }
 
-Suggestions steps_for_failed(const StepState& step, const std::string& run) {
+RankedAnswers steps_for_failed(const StepState& step, const std::string& run) {
   return {mark_suggestion(run, step.path, "done", "if you completed the step manually")
               .ranked(Rank::alternative),
           {"skip", run, "skips the step", step.path, {}, {{kReason}}, Rank::last_resort}};
 }
 
-Suggestions steps_after_failure(const RunState& state, const std::string& run) {
+RankedAnswers steps_after_failure(const RunState& state, const std::string& run) {
   const StepState* failed = failed_step(state);
   if (failed != nullptr && Error::from_json(state.error).detail.contains("looks_done")) {
     return steps_for_unconfirmed(state, run, *failed);
@@ -340,15 +341,15 @@ Suggestions steps_after_failure(const RunState& state, const std::string& run) {
   const bool is_of_recipe =
       !undo_has_begun(state) && (failed == nullptr || !is_ending(failed->path));
   for (const auto special_case : {steps_if_caught, steps_if_failed_again}) {
-    if (Suggestions steps = is_of_recipe ? special_case(state, run, failed) : Suggestions();
+    if (RankedAnswers steps = is_of_recipe ? special_case(state, run, failed) : RankedAnswers();
         !steps.empty()) {
       return steps;
     }
   }
   if (is_of_recipe && failed != nullptr && is_unapproved_gate(*failed)) {
-    return with_ways_out(state, run, continuation(state, run, "asks for approval again"));
+    return with_ways_out(state, run, continuing(state, run, "asks for approval again"));
   }
-  Suggestions steps = {first_after_failure(state, run, failed)};
+  RankedAnswers steps = {first_after_failure(state, run, failed)};
   const Json detail = Error::from_json(state.error).detail;
   if (failed != nullptr && detail.contains("replayed")) {
     steps.front().meaning = "continues after you fix the recipe";
@@ -357,19 +358,17 @@ Suggestions steps_after_failure(const RunState& state, const std::string& run) {
   }
   if (const std::string& path = string_field(detail, "reused_in"); is_of_recipe && !path.empty()) {
     steps = {
-        {"cancel", run, "ends the run, which has failed again after --reuse"},
-        continuation(state, run, "if the reused result causes the failure: makes the calls again")
+        {"cancel", run, "ends the run, which has failed again with the reused result"},
+        continuing(state, run, "if the reused result causes the failure: makes the calls again")
             .with("--repeat", path),
-        continuation(state, run, "if you have fixed another cause")};
+        continuing(state, run, "if you have fixed another cause")};
   }
-  if (Suggestions answers = answers_for_failed_script(state, run); !answers.empty()) {
+  if (RankedAnswers answers = answers_for_failed_script(state, run); !answers.empty()) {
     steps = std::move(answers);
   }
-  const Suggestions marks = marks_with_result(state, run);
-  steps.insert(steps.begin(), marks.begin(), marks.end());
   if (is_being_undone(state)) {
     steps.push_back(
-        Suggestion{"undo", run, "continues with a corrected recipe instead of its stored copy"}
+        RankedAnswer{"undo", run, "continues with a corrected recipe instead of its stored copy"}
             .with("--accept-changes"));
   }
   if (failed != nullptr && is_of_recipe) {

@@ -84,12 +84,12 @@ void skip_word(std::string_view& text, const ShellWord& word) {
   text.remove_prefix(word.typed.size() + 1);
 }
 
-std::vector<Suggestion::Option> read_options(std::string_view& text) {
-  std::vector<Suggestion::Option> options;
+CommandLine::Options read_options(std::string_view& text) {
+  CommandLine::Options options;
   for (ShellWord flag; (flag = next_word(text)).typed.starts_with('-') && flag.typed != "--";) {
     skip_word(text, flag);
-    Suggestion::Option& option =
-        options.emplace_back(Suggestion::Option{.flag = std::string(flag.typed)});
+    CommandLine::Option& option =
+        options.emplace_back(CommandLine::Option{.flag = std::string(flag.typed)});
     const ShellWord word = next_word(text);
     if (is_among(flag.value, kStepOptions) && word.is_literal()) {
       const std::size_t end = flag.value == "--answer"
@@ -108,7 +108,7 @@ std::vector<Suggestion::Option> read_options(std::string_view& text) {
 }
 
 /// Reads the command that follows "runbook", as far as its arguments are known.
-std::optional<Suggestion> read_command(std::string_view& text, std::string_view before) {
+std::optional<CommandLine> read_command(std::string_view& text, std::string_view before) {
   const ShellWord name = next_word(text);
   if (!is_ordinary_word(name.typed)) {
     return std::nullopt;
@@ -120,7 +120,7 @@ std::optional<Suggestion> read_command(std::string_view& text, std::string_view 
     return std::nullopt;
   }
   skip_word(text, name);
-  Suggestion found{.command = name.value};
+  CommandLine found{.command = name.value};
   const auto take = [&](std::string& field) {
     if (word.is_literal() && !word.value.starts_with('-')) {
       field = word.value;
@@ -150,13 +150,13 @@ bool selects_latest_run(std::string_view command) {
   return is_among(command, kWithLatestRun);
 }
 
-std::optional<Suggestion> take_command(std::string_view& text, std::string& prose) {
+std::optional<CommandLine> take_command(std::string_view& text, std::string& prose) {
   constexpr std::string_view kProgram = "runbook";
   for (std::size_t at = 0; (at = text.find(kProgram)) != std::string_view::npos;) {
     const bool is_word = at == 0 || std::isalnum(static_cast<unsigned char>(text[at - 1])) == 0;
     prose += text.substr(0, at);
     text.remove_prefix(at + kProgram.size());
-    if (std::optional<Suggestion> found = is_word ? read_command(text, prose) : std::nullopt) {
+    if (std::optional<CommandLine> found = is_word ? read_command(text, prose) : std::nullopt) {
       return found;
     }
     prose += kProgram;
@@ -165,7 +165,7 @@ std::optional<Suggestion> take_command(std::string_view& text, std::string& pros
   return std::nullopt;
 }
 
-bool lacks_run(const Suggestion& found, std::string_view rest, const std::string& run) {
+bool lacks_run(const CommandLine& found, std::string_view rest, const std::string& run) {
   if (!found.run.empty() || !selects_latest_run(found.command)) {
     return false;
   }
@@ -173,15 +173,14 @@ bool lacks_run(const Suggestion& found, std::string_view rest, const std::string
     const std::string_view next = next_word(rest).typed;
     return (next.empty() && !rest.starts_with(" \"")) || is_among(next, kLinkingWords);
   }
-  const std::string line =
-      line_text(found.line()) + std::string(rest.substr(0, rest.find("runbook")));
+  const std::string line = line_text(found) + std::string(rest.substr(0, rest.find("runbook")));
   return found.command == "resume" && (run.empty() || line.find(run) == std::string::npos);
 }
 
-Suggestions commands_in(std::string_view text) {
-  Suggestions commands;
+std::vector<CommandLine> commands_in(std::string_view text) {
+  std::vector<CommandLine> commands;
   std::string prose;
-  while (std::optional<Suggestion> found = take_command(text, prose)) {
+  while (std::optional<CommandLine> found = take_command(text, prose)) {
     commands.push_back(std::move(*found));
   }
   return commands;
@@ -194,10 +193,10 @@ CommandLine::Option typed_option(std::string_view flag, const std::string& value
   return option_with_value(flag, value);
 }
 
-std::vector<Suggestion::Option> parse_options(const std::string& flags) {
+CommandLine::Options parse_options(const std::string& flags) {
   const std::string text = " " + flags;
   std::string_view rest = text;
-  std::vector<Suggestion::Option> options = read_options(rest);
+  CommandLine::Options options = read_options(rest);
   if (!options.empty() && !rest.empty()) {  // a value ends with punctuation
     options.back() = {.flag = options_text({options.back()}) + std::string(rest)};
   }

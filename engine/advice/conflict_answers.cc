@@ -20,21 +20,22 @@
 namespace runbook {
 namespace {
 
-using Answer = StopAnswer::Type;
+using Remedy = StopRemedy::Type;
 
-Suggestion flag_answer(const std::string& run, const char* flag, const std::string& step,
-                       std::string_view meaning, const std::string& result = {}) {
+RankedAnswer flag_answer(const std::string& run, const char* flag, const std::string& step,
+                         std::string_view meaning, const std::string& result = {}) {
   const std::string shown = result.empty() ? "" : " (" + result + ")";
-  return Suggestion{"resume", run, std::string(meaning) + shown}.with(flag, step);
+  return RankedAnswer{"resume", run, std::string(meaning) + shown}.with(flag, step);
 }
 
-Suggestions start_over(const RunState& state, const std::string& run, const OpenConflict& conflict,
-                       std::string_view condition, bool applies_change) {
+RankedAnswers start_over(const RunState& state, const std::string& run,
+                         const OpenConflict& conflict, std::string_view condition,
+                         bool applies_change) {
   const std::string& path = conflict.rewind_to.empty() ? conflict.step : conflict.rewind_to;
-  if (restarted_steps(state, Suggestion().with("--rerun", path)).empty()) {
+  if (restarted_steps(state, {{"--rerun", path}}).empty()) {
     return {};  // it was renamed
   }
-  Suggestion answer =
+  RankedAnswer answer =
       conflict.rewind_to.empty()
           ? flag_answer(run, "--rerun", path, std::string(condition) + "starts the step over")
           : rewind_suggestion(state, run, path,
@@ -44,39 +45,39 @@ Suggestions start_over(const RunState& state, const std::string& run, const Open
 }
 
 /// One question covers all outdated steps.
-void keep_all_outdated_steps(const RunState& state, Suggestion& reuse) {
+void keep_all_outdated_steps(const RunState& state, RankedAnswer& reuse) {
   if (auto options = options_to_keep_work(state); !options.empty()) {
     reuse.options = std::move(options);
   }
 }
 
 /// The meaning of a --rerun lacks the work that it repeats, because it may be merged with others.
-Suggestions listed_answers(const RunState& state, const std::string& run,
-                           const OpenConflict& conflict) {
+RankedAnswers listed_answers(const RunState& state, const std::string& run,
+                             const OpenConflict& conflict) {
   const bool is_correction = asks_about_correction(state, conflict);
-  Suggestions answers;
+  RankedAnswers answers;
   for (const auto& [type, text] : conflict.row().answers) {
-    Suggestions more;
-    if (type == Answer::reuse && conflict.can_reuse) {
+    RankedAnswers more;
+    if (type == Remedy::reuse && conflict.can_reuse) {
       more = {flag_answer(run, "--reuse", conflict.step, text, conflict.earlier)};
       if (is_correction) {
         keep_all_outdated_steps(state, more.front());
       }
-    } else if (type == Answer::repeat) {
+    } else if (type == Remedy::repeat) {
       more = {flag_answer(run, "--repeat", conflict.step, text, conflict.present)};
-    } else if (type == Answer::new_call && !is_under(conflict.step, "undo")) {  // undo has no --new
+    } else if (type == Remedy::new_call && !is_under(conflict.step, "undo")) {  // undo has no --new
       more = {flag_answer(run, "--new", conflict.step, text)};
-    } else if (type == Answer::cancel) {
+    } else if (type == Remedy::cancel) {
       more = {{"cancel", run,
                fmt::format("{}ends the run{}", conflict.can_reuse ? text : "",
                            new_run_repeats(state))}};
-    } else if (type == Answer::update_inputs && is_correction) {
+    } else if (type == Remedy::update_inputs && is_correction) {
       more = answers_for_changed_inputs(state, run);
-    } else if (type == Answer::start_over || type == Answer::update_inputs) {
-      more = start_over(state, run, conflict, text, type == Answer::update_inputs);
+    } else if (type == Remedy::start_over || type == Remedy::update_inputs) {
+      more = start_over(state, run, conflict, text, type == Remedy::update_inputs);
     }
     if (!more.empty() &&
-        (more.front().is_recommended || (type == Answer::repeat && conflict.prefers_repeat))) {
+        (more.front().is_recommended || (type == Remedy::repeat && conflict.prefers_repeat))) {
       answers.insert(answers.begin(), more.front());
     } else {
       append(answers, more);
@@ -91,29 +92,29 @@ std::vector<Rollback> stopping_rollbacks(const RunState& state) {
   return rollbacks;
 }
 
-bool restarts(const RunState& state, const Suggestion& suggestion, const Rollback& rollback) {
-  return std::ranges::any_of(restarted_steps(state, suggestion), [&](const std::string& step) {
-    return is_under(rollback.step, step);
-  });
+bool restarts(const RunState& state, const RankedAnswer& suggestion, const Rollback& rollback) {
+  return std::ranges::any_of(
+      restarted_steps(state, suggestion.options),
+      [&](const std::string& step) { return is_under(rollback.step, step); });
 }
 
 /// Adapts the commands that would end at the question about a rollback.
-Suggestions with_rollbacks_answered(const RunState& state, const std::string& run,
-                                    Suggestions steps) {
+RankedAnswers with_rollbacks_answered(const RunState& state, const std::string& run,
+                                      RankedAnswers steps) {
   for (const Rollback& rollback : stopping_rollbacks(state)) {
-    const auto meets_stop = [&](const Suggestion& step) {
+    const auto meets_stop = [&](const RankedAnswer& step) {
       return step.command != "cancel" && step.command != "undo" && !restarts(state, step, rollback);
     };
-    const Suggestion::Option excluded{"--repeat", rollback.question};  // by --reuse of that step
-    const auto is_excluded = [&excluded](const Suggestion& step) {
+    const CommandLine::Option excluded{"--repeat", rollback.question};  // by --reuse of that step
+    const auto is_excluded = [&excluded](const RankedAnswer& step) {
       return std::ranges::count(step.options, excluded) > 0;
     };
-    std::erase_if(steps, [&](const Suggestion& step) {
+    std::erase_if(steps, [&](const RankedAnswer& step) {
       return meets_stop(step) &&
              (rollback.is_certain || (is_excluded(step) && !step.repeats_failed_command));
     });
-    for (Suggestion& step : steps) {
-      const Suggestion answered = step.with("--reuse", rollback.question);
+    for (RankedAnswer& step : steps) {
+      const RankedAnswer answered = step.with("--reuse", rollback.question);
       if (is_excluded(step) && meets_stop(step)) {
         step.meaning += ", after a question about the rollback";
       } else if (step.command == "resume" && meets_stop(step) && !answered.is_same_command(step)) {
@@ -124,8 +125,8 @@ Suggestions with_rollbacks_answered(const RunState& state, const std::string& ru
       }
     }
     if (!steps.empty() && steps.front().is_choice && meets_stop(steps.front())) {
-      Suggestion cancel{"cancel", run,
-                        "if the change was rolled back: ends the run" + new_run_repeats(state)};
+      RankedAnswer cancel{"cancel", run,
+                          "if the change was rolled back: ends the run" + new_run_repeats(state)};
       cancel.is_choice = true;
       steps.insert(steps.begin(), cancel);
     }
@@ -137,11 +138,11 @@ Suggestions with_rollbacks_answered(const RunState& state, const std::string& ru
   return steps;
 }
 
-Suggestions completed(const RunState& state, const std::string& run, Suggestions answers,
-                      std::span<const OpenConflict> conflicts) {
+RankedAnswers completed(const RunState& state, const std::string& run, RankedAnswers answers,
+                        std::span<const OpenConflict> conflicts) {
   const bool can_continue = std::ranges::any_of(
-      answers, [](const Suggestion& one) { return one.has("--reuse") || one.has("--repeat"); });
-  for (Suggestion& answer : answers) {
+      answers, [](const RankedAnswer& one) { return one.has("--reuse") || one.has("--repeat"); });
+  for (RankedAnswer& answer : answers) {
     if (answer.has("--rerun")) {
       answer = with_repeated_work(state, answer);
     }
@@ -170,7 +171,7 @@ std::string answered_path(const RunState& state, const OpenConflict& conflict,
   return count > 1 && can_cover ? std::string(loop) : conflict.step;
 }
 
-void merge_answer(Suggestions& merged, const Suggestion& answer) {
+void merge_answer(RankedAnswers& merged, const RankedAnswer& answer) {
   const auto same = std::ranges::find(merged, answer_name(answer), answer_name);
   if (same == merged.end()) {
     merged.push_back(answer);
@@ -182,8 +183,8 @@ void merge_answer(Suggestions& merged, const Suggestion& answer) {
 }
 
 /// Adds a rewind to the latest change. It comes last, because it keeps the earlier changes.
-void add_narrow_rewind(Suggestions& answers, const RunState& state, const std::string& run) {
-  const auto broad = std::ranges::find(answers, "rewind", &Suggestion::command);
+void add_narrow_rewind(RankedAnswers& answers, const RunState& state, const std::string& run) {
+  const auto broad = std::ranges::find(answers, "rewind", &RankedAnswer::command);
   const std::vector<Rollback> open = stopping_rollbacks(state);
   if (open.size() == 1 && !is_under(open[0].step, open[0].restart) && broad != answers.end() &&
       broad->repeats_calls) {
@@ -198,22 +199,28 @@ void add_narrow_rewind(Suggestions& answers, const RunState& state, const std::s
 bool asks_about_correction(const RunState& state, const OpenConflict& conflict) {
   const StepState* step = state.find_step(conflict.step);
   return step != nullptr && has_result(step->state) &&
-         std::ranges::count(conflict.row().answers, Answer::update_inputs, &StopAnswer::type) > 0;
+         std::ranges::count(conflict.row().answers, Remedy::update_inputs, &StopRemedy::type) > 0;
 }
 
-Suggestions conflict_answers(const RunState& state, const std::string& run,
-                             const OpenConflict& conflict) {
+bool asks_about_corrections(const RunState& state, const std::vector<OpenConflict>& conflicts) {
+  return !conflicts.empty() && std::ranges::all_of(conflicts, [&state](const OpenConflict& one) {
+    return asks_about_correction(state, one);
+  });
+}
+
+RankedAnswers conflict_answers(const RunState& state, const std::string& run,
+                               const OpenConflict& conflict) {
   return completed(state, run, listed_answers(state, run, conflict), {&conflict, 1});
 }
 
-const std::string& answer_name(const Suggestion& answer) {
+const std::string& answer_name(const RankedAnswer& answer) {
   if (answer.command != "resume") {
     return answer.command;
   }
   return answer.name.empty() ? answer.options.front().flag : answer.name;
 }
 
-std::vector<Suggestion::Option> answer_options(const RunState& state, const Suggestion& answer) {
+CommandLine::Options answer_options(const RunState& state, const RankedAnswer& answer) {
   if (answer.is_blocked || !answer.preparation.empty()) {
     return {};
   }
@@ -227,16 +234,16 @@ std::vector<Suggestion::Option> answer_options(const RunState& state, const Sugg
   return {{"--from", answer.options.front().step}};
 }
 
-Suggestions answer_commands(const RunState& state, const std::vector<OpenConflict>& conflicts,
-                            const Suggestion& resume, const Suggestion& rerun,
-                            bool may_name_loops) {
-  Suggestions merged;
+RankedAnswers answer_commands(const RunState& state, const std::vector<OpenConflict>& conflicts,
+                              const RankedAnswer& resume, const RankedAnswer& rerun,
+                              bool may_name_loops) {
+  RankedAnswers merged;
   for (OpenConflict conflict :
        std::span(conflicts).first(std::min(conflicts.size(), kShownConflicts))) {
     if (conflicts.size() > 1) {
       conflict.earlier = conflict.present = "";
     }
-    for (Suggestion answer : listed_answers(state, resume.run, conflict)) {
+    for (RankedAnswer answer : listed_answers(state, resume.run, conflict)) {
       if (may_name_loops && (answer.has("--reuse") || answer.has("--repeat")) &&
           !asks_about_correction(state, conflict)) {
         answer.options.front().step = answered_path(state, conflict, conflicts);
@@ -249,7 +256,7 @@ Suggestions answer_commands(const RunState& state, const std::vector<OpenConflic
     add_narrow_rewind(merged, state, resume.run);
   }
   merged = completed(state, resume.run, std::move(merged), conflicts);
-  for (Suggestion& answer : merged) {
+  for (RankedAnswer& answer : merged) {
     if (answer.command == "resume") {
       const bool discards = answer.has("--rerun") && conflicts.front().row().is_about_finished_work;
       answer.options = (discards ? rerun : resume).with(answer.options).options;
@@ -285,13 +292,16 @@ std::vector<OpenConflict> predicted_conflicts(const RunState& state) {
   return conflicts;
 }
 
-Suggestions with_stops_answered(const RunState& state, const std::string& run, Suggestions steps) {
+RankedAnswers with_stops_answered(const RunState& state, const std::string& run,
+                                  RankedAnswers steps) {
   if (undo_has_begun(state)) {
     return steps;
   }
   const std::vector<OpenConflict> conflicts = predicted_conflicts(state);
-  const Suggestion resume = continuation(state, run);
-  const auto is_plain = [&resume](const Suggestion& step) { return step.is_same_command(resume); };
+  const RankedAnswer resume = continuing(state, run);
+  const auto is_plain = [&resume](const RankedAnswer& step) {
+    return step.is_same_command(resume);
+  };
   if (const auto plain = std::ranges::find_if(steps, is_plain);
       plain != steps.end() && !conflicts.empty()) {
     // A flag for the loop would also answer for the items that have no prediction.
@@ -299,12 +309,12 @@ Suggestions with_stops_answered(const RunState& state, const std::string& run, S
         std::ranges::all_of(next_session(state).unfinished, [&](const StepState* step) {
           return std::ranges::count(conflicts, step->path, &OpenConflict::step) > 0;
         });
-    const Suggestions answers = answer_commands(state, conflicts, resume, resume, is_complete);
-    Suggestions others(std::next(plain), steps.end());
+    const RankedAnswers answers = answer_commands(state, conflicts, resume, resume, is_complete);
+    RankedAnswers others(std::next(plain), steps.end());
     steps.erase(plain, steps.end());
     append(steps, answers);
-    for (Suggestion& other : others) {
-      steps.push_back(other.ranked(std::max(other.rank, Suggestion::Rank::alternative)));
+    for (RankedAnswer& other : others) {
+      steps.push_back(other.ranked(std::max(other.rank, RankedAnswer::Rank::alternative)));
     }
   }
   return with_rollbacks_answered(state, run, std::move(steps));

@@ -4,7 +4,9 @@
 
 #include <algorithm>
 #include <numeric>
+#include <utility>
 
+#include "engine/advice/earlier_work.h"
 #include "engine/advice/repeated_steps.h"
 #include "engine/advice/repetition_risks.h"
 #include "engine/base/path.h"
@@ -61,6 +63,38 @@ std::vector<std::string> entries_in_columns(const RunState& state, const Correct
   return lines;
 }
 
+/// Replaces many entries of one loop with one, or with two if only some of them are outdated.
+std::vector<CorrectionList::Entry> with_loops_summarized(
+    const RunState& state, std::vector<CorrectionList::Entry> entries) {
+  constexpr std::size_t kMostItems = 4;
+  using Group = std::pair<std::string_view, bool>;
+  const auto group_of = [&state](const CorrectionList::Entry& entry) {
+    const StepState* item = item_around(state, state.find_step(entry.path));
+    return Group(item == nullptr ? std::string_view() : parent_path(item->path), entry.is_outdated);
+  };
+  std::map<Group, std::size_t> sizes;
+  for (const CorrectionList::Entry& entry : entries) {
+    ++sizes[group_of(entry)];
+  }
+  std::vector<CorrectionList::Entry> summarized;
+  std::map<Group, std::size_t> positions;
+  for (CorrectionList::Entry& entry : entries) {
+    const Group group = group_of(entry);
+    if (group.first.empty() || sizes.at(group) <= kMostItems) {
+      summarized.push_back(std::move(entry));
+      continue;
+    }
+    if (positions.try_emplace(group, summarized.size()).second) {
+      summarized.push_back({std::string(group.first), entry.is_outdated});
+    }
+    CorrectionList::Entry& loop = summarized[positions.at(group)];
+    loop.is_once = loop.is_once || entry.is_once;
+    loop.members.push_back(entry.path);
+    loop.steps.insert(loop.steps.end(), entry.steps.begin(), entry.steps.end());
+  }
+  return summarized;
+}
+
 std::string failed_step_note(const RunState& state, const std::vector<InputChange>& changes) {
   if (const std::string step = rereading_step(state, changes); !step.empty()) {
     return fmt::format(
@@ -77,7 +111,8 @@ std::string failed_step_note(const RunState& state, const std::vector<InputChang
   for (const StepState* step : next.unfinished) {
     failed = step->state == State::failed && is_under(step->path, failed->path) ? step : failed;
   }
-  return fmt::format("\"{}\" failed{}, and runs again in any case.", failed->path,
+  return fmt::format("\"{}\" failed{}, and runs again in any case.",
+                     shown_step(state, failed->path),
                      partly_done_call(state, *failed) == nullptr ? "" : ", may be partly done");
 }
 
@@ -92,8 +127,10 @@ std::string correction_heading(std::string_view changes) {
 
 std::string CorrectionList::Entry::text(const RunState& state) const {
   const std::string files = rewritten_files(state, steps, 1);
-  std::vector<std::string> remarks{is_outdated ? "outdated" : "", is_once ? "not idempotent" : "",
-                                   files.empty() ? "" : "writes " + files};
+  std::vector<std::string> remarks{
+      members.size() > 1 ? fmt::format("{} of its steps", members.size()) : "",
+      is_outdated ? "outdated" : "", is_once ? "not idempotent" : "",
+      files.empty() ? "" : "writes " + files};
   std::erase(remarks, "");
   return shown_step(state, path) +
          (remarks.empty() ? "" : fmt::format(" ({})", fmt::join(remarks, ", ")));
@@ -119,13 +156,15 @@ CorrectionList::CorrectionList(const RunState& state, const std::map<std::string
   notes = {has_insertion ? "New steps run in any case, and finished work is not undone first." : "",
            failed_step_note(state, changes)};
   std::erase(notes, "");
-  Suggestion all;
-  for (const Entry& entry : entries) {
-    all.options.push_back({"--rerun", entry.path});
+  CommandLine::Options all;
+  for (Entry& entry : entries) {
+    entry.members = {entry.path};
+    all.push_back({"--rerun", entry.path});
   }
   if (const auto reasons = repetition_risks(state, all).reasons; !reasons.empty()) {
-    risks = fmt::format("In a repetition, {}.", fmt::join(reasons, ", and "));
+    risks = fmt::format("Risks of a repetition: {}.", fmt::join(reasons, "; "));
   }
+  entries = with_loops_summarized(state, std::move(entries));
 }
 
 std::vector<std::string> CorrectionList::all_notes() const {
@@ -135,10 +174,10 @@ std::vector<std::string> CorrectionList::all_notes() const {
   return all;
 }
 
-bool CorrectionList::has_entries_unnamed_by(const Suggestion& answer) const {
-  return answer.has("--from") && std::ranges::any_of(entries, [&answer](const Entry& entry) {
-           return answer.repeated.find('"' + entry.path + '"') == std::string::npos;
-         });
+bool CorrectionList::has_entries_unnamed_in(std::string_view repeated) const {
+  return std::ranges::any_of(entries, [repeated](const Entry& entry) {
+    return repeated.find('"' + entry.path + '"') == std::string_view::npos;
+  });
 }
 
 std::vector<std::string> CorrectionList::lines(const RunState& state, std::size_t rows) const {

@@ -8,7 +8,6 @@
 #include <string_view>
 #include <vector>
 
-#include "engine/advice/suggestion.h"
 #include "engine/journal/records/input_changes.h"
 #include "engine/journal/run_state.h"
 
@@ -23,7 +22,8 @@ struct CorrectionList {
     std::string path;
     bool is_outdated = false;
     bool is_once = false;
-    std::vector<std::string> steps{};  ///< it and those inside it
+    std::vector<std::string> steps{};    ///< it and those inside it
+    std::vector<std::string> members{};  ///< `path`, or the steps of that loop that it stands for
 
     /// Returns "migrate (not idempotent)".
     std::string text(const RunState& state) const;
@@ -39,8 +39,8 @@ struct CorrectionList {
 
   /// Returns the notes, and then `risks`.
   std::vector<std::string> all_notes() const;
-  /// Returns whether the answer's text has folded some of the entries into a count.
-  bool has_entries_unnamed_by(const Suggestion& answer) const;
+  /// Returns whether an answer's list of steps has folded some of the entries into a count.
+  bool has_entries_unnamed_in(std::string_view repeated) const;
 
   std::string risks{};             ///< a sentence about repeating the entries; may be empty
   std::vector<Entry> entries;      ///< in the order of the run

@@ -53,7 +53,7 @@ bool replaces_payment(const RunState& state) {
 }
 
 /// Adds the commands that decide the outcome of this step.
-void add_words(Suggestions& steps, const RunState& state, const std::string& run,
+void add_words(RankedAnswers& steps, const RunState& state, const std::string& run,
                const StepState& step) {
   const std::string& path = step.path;
   if (const auto open = state.open_calls_of(path); !open.empty() && !replaces_payment(state)) {
@@ -66,7 +66,7 @@ void add_words(Suggestions& steps, const RunState& state, const std::string& run
     const bool is_unsafe = error_of_step(step).detail.contains("rerun_is_unsafe");
     if (is_unsafe && !state.cancel) {
       if (can_look_again(&step)) {
-        steps.front().rank = Suggestion::Rank::alternative;  // the probe has found partial work
+        steps.front().rank = RankedAnswer::Rank::alternative;  // the probe has found partial work
       }
       steps.push_back({"cancel", run, "ends the run without repeating anything"});
     }
@@ -75,16 +75,19 @@ void add_words(Suggestions& steps, const RunState& state, const std::string& run
         is_unsafe || has_unfinished_call(step)
             ? "only if the work under \"evidence\" may be done twice: runs the call again"
             : "only if it did not finish: it starts over, and partial changes remain"));
+    if (open.front()->resource.empty()) {
+      append(steps, starts_before_interrupted(state, run, step));
+    }
   } else if (!is_under(path, "undo")) {
     steps.push_back(
-        Suggestion{"resume", run, "treats the changed call as new and executes it"}.with("--new",
-                                                                                         path));
+        RankedAnswer{"resume", run, "treats the changed call as new and executes it"}.with("--new",
+                                                                                           path));
   }
   steps.push_back(
       mark_suggestion(run, path, "done", "marks the whole step done without running it"));
   steps.push_back(
       replaces_payment(state)
-          ? continuation(state, run, "after you restore the arguments: keeps the mined transaction")
+          ? continuing(state, run, "after you restore the arguments: keeps the mined transaction")
           : rerun_suggestion(state, run, {path},
                              "runs the whole step again, regardless of the outcome"));
 }
@@ -96,27 +99,27 @@ bool is_still_done(const RunState& state, std::string_view path) {
          (undoes && is_under(path, "undo"));
 }
 
-Suggestions steps_for_tolerated(const RunState& state, const std::string& run) {
+RankedAnswers steps_for_tolerated(const RunState& state, const std::string& run) {
   const std::vector<const StepState*> items = tolerated_items(state);
   if (items.empty()) {
     return {{"resume", run, "finishes the run"}};
   }
   const std::string retried = items.size() == 1 ? shown_step(state, items.front()->path)
                                                 : fmt::format("the {} failed items", items.size());
-  Suggestions steps = steps_for_failed(*items.front(), run);
+  RankedAnswers steps = steps_for_failed(*items.front(), run);
   steps[0].meaning = "if you completed the item manually";
   steps[1].meaning = "skips the item";
-  return {Suggestion{"resume", run, "retries " + retried}.with("--retry-failed"),
+  return {RankedAnswer{"resume", run, "retries " + retried}.with("--retry-failed"),
           steps[0],
-          steps[1].ranked(Suggestion::Rank::main),
+          steps[1].ranked(RankedAnswer::Rank::main),
           {"cancel", run, "ends the run without a retry, and runs its cleanup"}};
 }
 
 /// A gate whose values change in every session asks again after each `approve`, and two such gates
 /// take turns. One resume can approve all of them.
-void add_approval_of_changing_gates(Suggestions& steps, const RunState& state,
+void add_approval_of_changing_gates(RankedAnswers& steps, const RunState& state,
                                     const std::string& run) {
-  Suggestion resume = continuation(
+  RankedAnswer resume = continuing(
       state, run,
       "if the values change in every session: approves whatever these gates then show; to avoid "
       "that, read such a value in a step");
@@ -144,7 +147,7 @@ void add_approval_of_changing_gates(Suggestions& steps, const RunState& state,
 
 }  // namespace
 
-Suggestions steps_for_unknown(const RunState& state, const std::string& run) {
+RankedAnswers steps_for_unknown(const RunState& state, const std::string& run) {
   std::vector<const StepState*> unknown = steps_in(state, State::unknown);
   std::erase_if(unknown, [&](const StepState* step) { return !is_still_done(state, step->path); });
   bool can_check = unknown.empty() || std::ranges::any_of(unknown, can_look_again);
@@ -157,23 +160,23 @@ Suggestions steps_for_unknown(const RunState& state, const std::string& run) {
     unknown.push_back(state.find_step(path));  // the recipe no longer reaches this step
     can_check = is_inconclusive(Error::from_json(state.error)) || !open.front()->resource.empty();
   }
-  Suggestions steps;
+  RankedAnswers steps;
   if (can_check) {
-    steps.push_back(continuation(state, run,
-                                 state.cancel ? "checks the outcome again, then cancels the run"
-                                              : "checks the outcome again"));
+    steps.push_back(continuing(state, run,
+                               state.cancel ? "checks the outcome again, then cancels the run"
+                                            : "checks the outcome again"));
   }
   for (const StepState* step : unknown) {
     add_words(steps, state, run, *step);
   }
-  for (Suggestion& step : steps) {
+  for (RankedAnswer& step : steps) {
     step.is_choice = !can_check;
   }
   return steps;
 }
 
-Suggestions steps_for_waiting(const RunState& state, const std::string& run, Timestamp now) {
-  Suggestions steps;
+RankedAnswers steps_for_waiting(const RunState& state, const std::string& run, Timestamp now) {
+  RankedAnswers steps;
   for (const StepState* step : steps_in(state, State::waiting)) {
     const auto question = state.questions.find(step->path);
     if (question == state.questions.end() || !question->second.is_open(now)) {
@@ -190,37 +193,38 @@ Suggestions steps_for_waiting(const RunState& state, const std::string& run, Tim
       }
     } else {
       steps.push_back({"approve", run, "approves the gate" + who, step->path});
-      steps.push_back(Suggestion{"deny", run, "denies the gate: the step fails", step->path}.ranked(
-          steps.size() == 1 ? Suggestion::Rank::main : Suggestion::Rank::alternative));
+      steps.push_back(
+          RankedAnswer{"deny", run, "denies the gate: the step fails", step->path}.ranked(
+              steps.size() == 1 ? RankedAnswer::Rank::main : RankedAnswer::Rank::alternative));
     }
   }
   add_approval_of_changing_gates(steps, state, run);
   if (!suspended_waits(state).empty()) {
-    steps.push_back(continuation(state, run, "checks again, and continues if possible"));
+    steps.push_back(continuing(state, run, "checks again, and continues if possible"));
     if (!held_failures(state).empty()) {
       steps.push_back(
-          continuation(state, run, "also retries the failed items").with("--retry-failed"));
+          continuing(state, run, "also retries the failed items").with("--retry-failed"));
     }
   } else if (steps.empty() || !runs_on_cluster(state)) {  // a job cannot prompt
-    steps.push_back(continuation(state, run, "continues, and prompts again if necessary"));
+    steps.push_back(continuing(state, run, "continues, and prompts again if necessary"));
   }
   return steps;
 }
 
-Suggestions steps_for_submitted(const RunState& state, const std::string& run, bool is_job_over) {
-  Suggestions steps{continuation(state, run, "replaces the job with a new one"),
-                    {"cancel", run, "cancels the run and removes the job"}};
+RankedAnswers steps_for_submitted(const RunState& state, const std::string& run, bool is_job_over) {
+  RankedAnswers steps{continuing(state, run, "replaces the job with a new one"),
+                      {"cancel", run, "cancels the run and removes the job"}};
   if (!is_job_over) {
-    steps.insert(steps.begin(), Suggestion{"logs", run, "waits for the job"}.with("-f"));
+    steps.insert(steps.begin(), RankedAnswer{"logs", run, "waits for the job"}.with("-f"));
   }
   return steps;
 }
 
-Suggestions steps_for_lost_events(const std::string& run) {
+RankedAnswers steps_for_lost_events(const std::string& run) {
   return {{.command = "explain",
            .meaning = "shows how to avoid repeating the lost steps",
            .words = {code_text(Code::store_restored)}},
-          Suggestion{"skip", run, "first, for each step that had finished", "STEP"}.with(
+          RankedAnswer{"skip", run, "first, for each step that had finished", "STEP"}.with(
               "--reason TEXT"),
           {"store accept-restore", run, "accepts the loss"}};
 }
@@ -245,19 +249,19 @@ const StepState* first_tolerated_cause(const RunState& state) {
   return inner == nullptr ? items.front() : inner;
 }
 
-void add_retry_of_items(Suggestions& steps, const RunState& state, const std::string& run) {
+void add_retry_of_items(RankedAnswers& steps, const RunState& state, const std::string& run) {
   const std::vector<const StepState*> items = tolerated_items(state);
-  if (!items.empty() && !steps.empty() && steps.front().is_same_command(continuation(state, run))) {
+  if (!items.empty() && !steps.empty() && steps.front().is_same_command(continuing(state, run))) {
     const std::string failures = items.size() == 1
                                      ? "failure of " + shown_step(state, items.front()->path)
                                      : fmt::format("failures ({})", items.size());
     steps.insert(
         steps.begin() + 1,
-        continuation(state, run, "also retries the tolerated " + failures).with("--retry-failed"));
+        continuing(state, run, "also retries the tolerated " + failures).with("--retry-failed"));
   }
 }
 
-Suggestions steps_for_loops(const RunState& state, const std::string& run) {
+RankedAnswers steps_for_loops(const RunState& state, const std::string& run) {
   if (state.session_open || undo_has_begun(state)) {
     return {};
   }
@@ -268,9 +272,9 @@ Suggestions steps_for_loops(const RunState& state, const std::string& run) {
   if (code != code_text(Code::limit_unmatched)) {
     return {};
   }
-  const Suggestion corrected{"resume", run, "continues with a corrected pattern"};
-  const Suggestion optional{"resume", run,
-                            "continues after you set limit = 'optional' on the loop"};
+  const RankedAnswer corrected{"resume", run, "continues with a corrected pattern"};
+  const RankedAnswer optional{"resume", run,
+                              "continues after you set limit = 'optional' on the loop"};
   return {can_correct_limit(state) ? corrected.with("--limit PATTERN") : optional,
           {"cancel", run, "cancels the run"}};
 }

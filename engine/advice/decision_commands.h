@@ -5,19 +5,19 @@
 #include <string>
 #include <string_view>
 
-#include "engine/advice/suggestion.h"
+#include "engine/advice/ranked_answer.h"
 #include "engine/journal/run_state.h"
 
 namespace runbook {
 
 /// Returns the suggestions for a run in the phase `unknown` that has no replay conflict.
-Suggestions steps_for_unknown(const RunState& state, const std::string& run);
+RankedAnswers steps_for_unknown(const RunState& state, const std::string& run);
 /// Returns the suggestions for a run in the phase `waiting`, without questions that have expired.
-Suggestions steps_for_waiting(const RunState& state, const std::string& run, Timestamp now);
+RankedAnswers steps_for_waiting(const RunState& state, const std::string& run, Timestamp now);
 /// Returns those for a run whose job has not started or has ended, and for one whose events a
 /// restored database has lost.
-Suggestions steps_for_submitted(const RunState& state, const std::string& run, bool is_job_over);
-Suggestions steps_for_lost_events(const std::string& run);
+RankedAnswers steps_for_submitted(const RunState& state, const std::string& run, bool is_job_over);
+RankedAnswers steps_for_lost_events(const std::string& run);
 
 /// Returns whether the step is an item whose failure was tolerated, or is inside such an item.
 bool is_in_tolerated_item(const RunState& state, std::string_view path);
@@ -25,8 +25,8 @@ bool is_in_tolerated_item(const RunState& state, std::string_view path);
 const StepState* first_tolerated_cause(const RunState& state);
 /// Adds `resume --retry-failed` after the first suggestion, if that is a resume and there are items
 /// to retry.
-void add_retry_of_items(Suggestions& steps, const RunState& state, const std::string& run);
+void add_retry_of_items(RankedAnswers& steps, const RunState& state, const std::string& run);
 /// Returns the suggestions after RB1223 or RB1224, and nothing after any other error.
-Suggestions steps_for_loops(const RunState& state, const std::string& run);
+RankedAnswers steps_for_loops(const RunState& state, const std::string& run);
 
 }  // namespace runbook

@@ -18,8 +18,8 @@
 #include "engine/base/path.h"
 #include "engine/journal/locations/working_directories.h"
 #include "engine/journal/next_session.h"
-#include "engine/journal/open_call.h"
 #include "engine/journal/shown_step.h"
+#include "engine/journal/undo_order.h"
 
 namespace runbook {
 namespace {
@@ -74,29 +74,9 @@ bool reports_missing_file(const Error& error) {
          });
 }
 
-/// The engine's own errors count by their code. The others quote Lua, the recipe or its command.
-bool may_be_caused_by_nil(const Error& error) {
-  switch (error.code) {
-    case Code::option_missing:
-    case Code::option_invalid:
-      return true;
-    case Code::tool_output:
-      return error.detail.contains("undecoded");
-    case Code::lua_error:
-    case Code::recipe_failed:
-    case Code::process_failed:
-      return error.message.find("nil") != std::string::npos;
-    default:
-      return false;
-  }
-}
-
-bool is_nil_result(const RawJson& result) {
-  return result.empty() || result.text() == "null";
-}
-
 /// After --reuse, no resume mentions the change again, although the failure may need it.
-void add_rewind_to_reused_step(Suggestions& steps, const RunState& state, const std::string& run) {
+void add_rewind_to_reused_step(RankedAnswers& steps, const RunState& state,
+                               const std::string& run) {
   const StepState* first = nullptr;
   for (const auto& entry : records::kChangesAccepted.all(state)) {
     const StepState* step = state.find_step(entry.scope);
@@ -107,7 +87,7 @@ void add_rewind_to_reused_step(Suggestions& steps, const RunState& state, const 
   }
   if (first != nullptr && state.open_calls.empty()) {  // rewind rejects an unknown outcome
     steps.push_back(rewind_suggestion(state, run, first->path,
-                                      fmt::format("if {} needs the change that --reuse left out",
+                                      fmt::format("if {} needs the change that it was kept without",
                                                   shown_step(state, first->path))));
   }
 }
@@ -130,8 +110,8 @@ bool is_stuck(const RunState& state, const StepState& failed) {
   return was_resumed || error_of_step(failed).detail.contains("needs_rewind");
 }
 
-Suggestions ways_back(const RunState& state, const std::string& run, const StepState& failed) {
-  Suggestions steps;
+RankedAnswers ways_back(const RunState& state, const std::string& run, const StepState& failed) {
+  RankedAnswers steps;
   if (!state.open_calls.empty()) {
     return steps;  // rewind rejects an unknown outcome
   }
@@ -140,7 +120,10 @@ Suggestions ways_back(const RunState& state, const std::string& run, const StepS
     for (const std::string& path : preceding_work(state, failed, is_stuck(state, failed) ? 3 : 1)) {
       steps.push_back(
           rewind_suggestion(state, run, path, "if " + shown_step(state, path) + " must run again"));
-      steps.back().rank = needs_rewind ? Suggestion::Rank::main : Suggestion::Rank::unlisted;
+      // A command that fails again may fail on its own partial work, which an earlier step removes.
+      const bool is_printed = needs_rewind || (steps.size() == 1 && is_stuck(state, failed) &&
+                                               partly_done_call(state, failed) != nullptr);
+      steps.back().rank = is_printed ? RankedAnswer::Rank::main : RankedAnswer::Rank::unlisted;
     }
   }
   const NextSession next = next_session(state);
@@ -150,17 +133,36 @@ Suggestions ways_back(const RunState& state, const std::string& run, const StepS
       steps.push_back(rewind_suggestion(
           state, run, outer,
           reason_to_start_over(state, *kept) + ": starts " + shown_step(state, outer) + " over"));
-      steps.back().rank = Suggestion::Rank::alternative;
+      steps.back().rank = RankedAnswer::Rank::alternative;
       break;
     }
   }
   return steps;
 }
 
-Suggestions reruns_for_missing_file(const RunState& state, const std::string& run,
-                                    const StepState& failed, const Error& error) {
+RankedAnswers starts_before_interrupted(const RunState& state, const std::string& run,
+                                        const StepState& step) {
+  RankedAnswers starts;
+  if (state.cancel || undo_has_begun(state) || is_ending(step.path)) {
+    return starts;
+  }
+  constexpr std::size_t kMostStarts = 3;
+  for (const std::string& path : preceding_work(state, step, kMostStarts)) {
+    RankedAnswer start = rewind_suggestion(
+        state, run, path,
+        "if " + shown_step(state, path) + " removes the partial work: starts there");
+    start.command = "resume";
+    start.options = {{"--from", path}};
+    start.rank = starts.empty() ? RankedAnswer::Rank::main : RankedAnswer::Rank::unlisted;
+    starts.push_back(std::move(start));
+  }
+  return starts;
+}
+
+RankedAnswers reruns_for_missing_file(const RunState& state, const std::string& run,
+                                      const StepState& failed, const Error& error) {
   constexpr std::size_t kMostReruns = 3;
-  Suggestions steps;
+  RankedAnswers steps;
   if (!reports_missing_file(error)) {
     return steps;
   }
@@ -170,7 +172,7 @@ Suggestions reruns_for_missing_file(const RunState& state, const std::string& ru
     if (step == nullptr || !was_on_other_host(state, step->started)) {
       continue;
     }
-    Suggestion rerun = rerun_suggestion(
+    RankedAnswer rerun = rerun_suggestion(
         state, run, {path}, "if " + shown_step(state, path) + " created the missing file");
     if (rerun.repeats_calls || steps.size() == kMostReruns) {
       is_incomplete = true;
@@ -179,54 +181,23 @@ Suggestions reruns_for_missing_file(const RunState& state, const std::string& ru
     }
   }
   if (is_incomplete) {
-    steps.push_back(
-        continuation(state, run, "runs only the step that created the missing file again")
-            .with("--rerun STEP"));
+    steps.push_back(continuing(state, run, "runs only the step that created the missing file again")
+                        .with("--rerun STEP"));
   }
   return steps;
 }
 
-Suggestions marks_with_result(const RunState& state, const std::string& run) {
-  Suggestions steps;
-  if (!may_be_caused_by_nil(Error::from_json(state.error))) {
-    return steps;
-  }
-  const auto call =
-      std::find_if(state.calls.rbegin(), state.calls.rend(),
-                   [](const CallState& one) { return !missing_result_text(one).empty(); });
-  const StepState* caller = call == state.calls.rend() ? nullptr : state.find_step(call->step);
-  if (caller != nullptr && !has_result(caller->state)) {
-    steps.push_back(mark_suggestion(run, caller->path, "call-done",
-                                    "supplies the result of " + call_command(*call) +
-                                        missing_result_text(*call) + "; then resume"));
-  }
-  for (std::size_t index = state.steps.size(); index-- > 0;) {
-    const StepState& step = state.steps[index];
-    const bool was_marked = step.marked || &step == caller;
-    if (was_marked && has_result(step.state) && is_nil_result(step.value)) {
-      steps.push_back(mark_suggestion(run, step.path, "done",
-                                      "supplies the result of " + shown_step(state, step.path) +
-                                          ", which is nil; then resume"));
-      break;
-    }
-  }
-  for (Suggestion& mark : steps) {
-    mark.options.insert(mark.options.begin(), {"--result JSON"});
-  }
-  return steps;
-}
-
-void add_steps_for_changed_files(Suggestions& steps, const RunState& state,
+void add_steps_for_changed_files(RankedAnswers& steps, const RunState& state,
                                  const std::string& run) {
-  const Suggestions answers = answers_for_changed_inputs(state, run);
+  const RankedAnswers answers = answers_for_changed_inputs(state, run);
   if (answers.empty()) {
     add_rewind_to_reused_step(steps, state, run);
     return;
   }
   const OutdatedSteps work(state);
   const InputChange& change = work.changes().front();
-  const Suggestion resume = continuation(state, run);
-  Suggestion answer = answers.front();
+  const RankedAnswer resume = continuing(state, run);
+  RankedAnswer answer = answers.front();
   answer.options = resume.with(answer.options).options;
   answer = with_repeated_work(state, answer);
   answer.meaning += fmt::format(" ({})", change.text());

@@ -21,16 +21,16 @@ bool script_needs_answer(const RunState& state, const StepState& failed) {
 
 }  // namespace
 
-Suggestion repeat_of_failed_command(const RunState& state, const std::string& run) {
-  Suggestion repeat = continuation(
+RankedAnswer repeat_of_failed_command(const RunState& state, const std::string& run) {
+  RankedAnswer repeat = continuing(
       state, run, "if it is safe to repeat: runs the failed command again from its start");
   repeat.repeats_failed_command = true;
   return repeat;
 }
 
-Suggestions steps_for_partial_script(const RunState& state, const std::string& run,
-                                     const StepState& failed) {
-  Suggestion status{"status", run, "shows how far the script got; then choose an answer"};
+RankedAnswers steps_for_partial_script(const RunState& state, const std::string& run,
+                                       const StepState& failed) {
+  RankedAnswer status{"status", run, "shows how far the script got; then choose an answer"};
   status.is_choice = true;
   return {
       status,
@@ -40,11 +40,11 @@ Suggestions steps_for_partial_script(const RunState& state, const std::string& r
       {"skip", run, "omits the rest of the step", failed.path, {}, {{"--reason '...'"}}}};
 }
 
-Suggestions answers_for_failed_script(const RunState& state, const std::string& run) {
+RankedAnswers answers_for_failed_script(const RunState& state, const std::string& run) {
   const StepState* failed = state.phase == RunPhase::failed ? failed_step(state) : nullptr;
   return failed != nullptr && script_needs_answer(state, *failed)
              ? steps_for_partial_script(state, run, *failed)
-             : Suggestions();
+             : RankedAnswers();
 }
 
 }  // namespace runbook

@@ -21,7 +21,7 @@ namespace runbook {
 namespace {
 
 using Steps = OutdatedSteps::Steps;
-using Options = std::vector<Suggestion::Option>;
+using Options = CommandLine::Options;
 
 std::set<std::string_view> paths_of_steps(const Steps& steps) {
   std::set<std::string_view> paths;
@@ -110,7 +110,7 @@ class InputAdvisor {
   Steps everything() const { return in_run_order(work_.outdated(), work_.later()); }
 
   /// Repeats all outdated steps, and with `repeats_all` the later ones.
-  Suggestion complete_rerun(const std::string& run, bool repeats_all) const {
+  RankedAnswer complete_rerun(const std::string& run, bool repeats_all) const {
     const Steps steps = repeats_all ? everything() : work_.outdated();
     const bool keeps_work = !repeats_all && !work_.later().empty();
     return {.command = "resume",
@@ -147,20 +147,20 @@ class InputAdvisor {
 
 }  // namespace
 
-Suggestions answers_for_changed_inputs(const RunState& state, const std::string& run) {
+RankedAnswers answers_for_changed_inputs(const RunState& state, const std::string& run) {
   const InputAdvisor advisor(state);
   if (advisor.work().outdated().empty()) {
     return {};
   }
-  Suggestion answer = advisor.complete_rerun(run, advisor.work().has_consumers());
-  answer.is_recommended = repetition_risks(state, answer).is_harmless();
+  RankedAnswer answer = advisor.complete_rerun(run, advisor.work().has_consumers());
+  answer.is_recommended = repetition_risks(state, answer.options).is_harmless();
   return {answer};
 }
 
-Suggestion rerun_of_outdated(const RunState& state, const std::string& run, bool repeats_later) {
+RankedAnswer rerun_of_outdated(const RunState& state, const std::string& run, bool repeats_later) {
   const InputAdvisor advisor(state);
-  Suggestion rerun = advisor.complete_rerun(run, repeats_later);
-  for (const std::string& read : reads_for_gates(state, restarted_steps(state, rerun))) {
+  RankedAnswer rerun = advisor.complete_rerun(run, repeats_later);
+  for (const std::string& read : reads_for_gates(state, restarted_steps(state, rerun.options))) {
     rerun = rerun.with("--rerun", read);
   }
   return rerun;

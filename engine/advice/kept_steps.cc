@@ -89,7 +89,7 @@ KeptAfterRerun steps_kept_after_rerun(const RunState& state) {
   return {};
 }
 
-void add_rewind_to_kept_step(Suggestions& steps, const RunState& state, const std::string& run) {
+void add_rewind_to_kept_step(RankedAnswers& steps, const RunState& state, const std::string& run) {
   if (state.phase != RunPhase::failed || state.cancel || undo_has_begun(state) ||
       !state.open_calls.empty() || std::ranges::any_of(steps, is_correcting)) {
     return;
@@ -99,7 +99,7 @@ void add_rewind_to_kept_step(Suggestions& steps, const RunState& state, const st
     return;
   }
   const std::string first = rewind_target(state, kept);
-  const auto has_same_target = [&first](const Suggestion& step) {
+  const auto has_same_target = [&first](const RankedAnswer& step) {
     return step.command == "rewind" && step.options.front().step == first;
   };
   steps.erase(std::remove_if(std::next(steps.begin()), steps.end(), has_same_target), steps.end());
@@ -110,7 +110,8 @@ void add_rewind_to_kept_step(Suggestions& steps, const RunState& state, const st
   }
 }
 
-void add_rerun_of_kept_reaction(Suggestions& steps, const RunState& state, const std::string& run) {
+void add_rerun_of_kept_reaction(RankedAnswers& steps, const RunState& state,
+                                const std::string& run) {
   if (state.phase != RunPhase::failed || state.cancel || undo_has_begun(state) || steps.empty()) {
     return;
   }

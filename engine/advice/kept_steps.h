@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/advice/suggestion.h"
+#include "engine/advice/ranked_answer.h"
 #include "engine/journal/records/input_records.h"
 #include "engine/journal/run_state.h"
 
@@ -25,9 +25,10 @@ bool has_kept_output(const RunState& state, const InputHistory& history,
 KeptAfterRerun steps_kept_after_rerun(const RunState& state);
 
 /// After a failure, offers --from for those steps as the second command.
-void add_rewind_to_kept_step(Suggestions& steps, const RunState& state, const std::string& run);
+void add_rewind_to_kept_step(RankedAnswers& steps, const RunState& state, const std::string& run);
 /// If the failure has only replayed the recipe's reaction, offers to repeat that as the second
 /// command.
-void add_rerun_of_kept_reaction(Suggestions& steps, const RunState& state, const std::string& run);
+void add_rerun_of_kept_reaction(RankedAnswers& steps, const RunState& state,
+                                const std::string& run);
 
 }  // namespace runbook

@@ -34,26 +34,26 @@ std::vector<std::string> names_in(const Error& error, const char* list) {
   return names;
 }
 
-Suggestion with_names(Suggestion command, const std::string& flag,
-                      const std::vector<std::string>& names) {
+RankedAnswer with_names(RankedAnswer command, const std::string& flag,
+                        const std::vector<std::string>& names) {
   for (const std::string& name : names) {
     command.options.push_back({flag + " " + shell_word(name)});
   }
   return command;
 }
 
-Suggestions steps_for_cancelled(const RunState& state, const std::string& run, RunPhase phase) {
-  const Suggestion corrected =
-      Suggestion{"cancel", run, "continues with a corrected recipe instead of its stored copy"}
+RankedAnswers steps_for_cancelled(const RunState& state, const std::string& run, RunPhase phase) {
+  const RankedAnswer corrected =
+      RankedAnswer{"cancel", run, "continues with a corrected recipe instead of its stored copy"}
           .with("--accept-changes");
   if (phase == RunPhase::failed && Error::from_json(state.error).code == Code::finally_missing) {
     return {corrected};
   }
   const StepState* failed = phase == RunPhase::failed ? failed_step(state) : nullptr;
   const bool has_failed_handler = failed != nullptr && is_under(failed->path, "finally");
-  Suggestions steps{{"resume", run, "continues the cancellation"}};
+  RankedAnswers steps{{"resume", run, "continues the cancellation"}};
   if (has_failed_handler) {
-    if (Suggestions answers = answers_for_failed_script(state, run); !answers.empty()) {
+    if (RankedAnswers answers = answers_for_failed_script(state, run); !answers.empty()) {
       steps = std::move(answers);
     }
     const bool fails_again = Error::from_json(state.error).detail.contains("replayed");
@@ -63,22 +63,23 @@ Suggestions steps_for_cancelled(const RunState& state, const std::string& run, R
   return steps;
 }
 
-Suggestions steps_for_moved_call(const Error& error, const std::string& run) {
+RankedAnswers steps_for_moved_call(const Error& error, const std::string& run) {
   const std::string& step = string_field(error.detail, "step");
-  Suggestion same{"resume", run,
-                  "if the call was moved from \"" + string_field(error.detail, "renamed_from") +
-                      "\": does not repeat it"};
+  RankedAnswer same{"resume", run,
+                    "if the call was moved from \"" + string_field(error.detail, "renamed_from") +
+                        "\": does not repeat it"};
   same.is_choice = true;
-  return {same.with("--same", step),
-          Suggestion{"resume", run, "if it is a different call: executes it"}.with("--new", step)};
+  return {
+      same.with("--same", step),
+      RankedAnswer{"resume", run, "if it is a different call: executes it"}.with("--new", step)};
 }
 
 /// People paste the first command, so `status` takes its place if no rename has evidence.
-Suggestions steps_for_missing_work(const Error& error, const std::string& run) {
-  Suggestion same{"resume", run, "if the work was renamed or moved: keeps it"};
-  Suggestion other{"resume", run,
-                   "only if no step of the recipe replaces that work: continues; a step that "
-                   "replaces it would do the work again"};
+RankedAnswers steps_for_missing_work(const Error& error, const std::string& run) {
+  RankedAnswer same{"resume", run, "if the work was renamed or moved: keeps it"};
+  RankedAnswer other{"resume", run,
+                     "only if no step of the recipe replaces that work: continues; a step that "
+                     "replaces it would do the work again"};
   for (const std::string& path : names_in(error, "missing")) {
     other.options.push_back({"--removed", path});
   }
@@ -95,7 +96,7 @@ Suggestions steps_for_missing_work(const Error& error, const std::string& run) {
   }
   if (const std::vector<std::string> open = names_in(error, "open"); !open.empty()) {
     other =
-        Suggestion{"skip", run, "if that step was removed: abandons its open call", open.front()}
+        RankedAnswer{"skip", run, "if that step was removed: abandons its open call", open.front()}
             .with("--reason '...'");
   }
   same.is_choice = true;
@@ -104,13 +105,13 @@ Suggestions steps_for_missing_work(const Error& error, const std::string& run) {
   }
   // As printed, this is rejected, because the run has no record of a step OLD.
   same.meaning = "if the work was renamed or moved: keeps it; replace NEW and OLD with its names";
-  Suggestion status{"status", run, "shows the recorded work"};
+  RankedAnswer status{"status", run, "shows the recorded work"};
   status.is_choice = true;
   return {status, same.with("--same NEW=OLD"), other};
 }
 
 /// Returns the commands for an error that stopped the session between steps; none for others.
-Suggestions steps_for_stop(const RunState& state, const std::string& run, const Error& error) {
+RankedAnswers steps_for_stop(const RunState& state, const std::string& run, const Error& error) {
   const std::string& other = string_field(error.detail, "run");
   const std::string& way_on = string_field(error.detail, "way_on");
   if (error.code == Code::step_renamed && error.detail.contains("moved_call")) {
@@ -121,24 +122,24 @@ Suggestions steps_for_stop(const RunState& state, const std::string& run, const 
     return steps_for_missing_work(error, run);
   }
   if (error.code == Code::step_not_found && error.detail.contains(kUntilGone)) {
-    Suggestion status{"status", run, "lists the steps that --until can name instead"};
+    RankedAnswer status{"status", run, "lists the steps that --until can name instead"};
     status.is_choice = true;
-    return {status, Suggestion{"resume", run, "runs to the end of the recipe"}.with(
+    return {status, RankedAnswer{"resume", run, "runs to the end of the recipe"}.with(
                         "--until " + std::string(kWholeRecipe))};
   }
   if (error.code == Code::parameters_changed) {  // without names, the second is a duplicate
     const std::vector<std::string> names = names_in(error, "parameters");
     return {error.detail.contains("is_untyped")
-                ? with_names(continuation(state, run, "keeps the old value"), "--keep", names)
-                : continuation(state, run, "continues after you restore the old value"),
-            with_names(continuation(state, run,
-                                    "keeps the finished work and continues with the new value"),
-                       "--may-change", names)};
+                ? with_names(continuing(state, run, "keeps the old value"), "--keep", names)
+                : continuing(state, run, "continues after you restore the old value"),
+            with_names(
+                continuing(state, run, "keeps the finished work and continues with the new value"),
+                "--may-change", names)};
   }
   if (error.code == Code::lock_held && !other.empty()) {
     const char* meaning =
         "shows the output of the run that holds the lock; resume this run after that run ends";
-    return {Suggestion{"logs", other, meaning}.with("-f")};
+    return {RankedAnswer{"logs", other, meaning}.with("-f")};
   }
   if (error.code == Code::unfinished_run && !other.empty()) {
     return {{way_on.empty() ? "resume" : way_on, other,
@@ -148,12 +149,12 @@ Suggestions steps_for_stop(const RunState& state, const std::string& run, const 
   if (error.code == Code::store_was_read && state.find_step(error.path) != nullptr) {
     return {rerun_suggestion(state, run, {error.path},
                              "after you have excluded the directory: repeats the step"),
-            continuation(state, run, "if the output has no copy of the secrets: continues")
+            continuing(state, run, "if the output has no copy of the secrets: continues")
                 .with("--reuse", error.path)};
   }
   if (error.code == Code::payment_against_decision) {
-    Suggestions steps{with_names(
-        continuation(state, run, "accepts this outcome, and continues without another payment"),
+    RankedAnswers steps{with_names(
+        continuing(state, run, "accepts this outcome, and continues without another payment"),
         "--reuse", names_in(error, "steps"))};
     if (const auto unpaid = names_in(error, "unpaid"); !unpaid.empty()) {
       steps.push_back(
@@ -178,8 +179,8 @@ Suggestions steps_for_stop(const RunState& state, const std::string& run, const 
   return steps_for_loops(state, run);
 }
 
-Suggestions steps_for_phase(const RunState& state, const std::string& run, RunPhase phase,
-                            Timestamp now) {
+RankedAnswers steps_for_phase(const RunState& state, const std::string& run, RunPhase phase,
+                              Timestamp now) {
   if (phase == RunPhase::unknown) {
     const std::vector<OpenConflict> conflicts = unanswered_conflicts(state);
     return conflicts.empty() ? steps_for_unknown(state, run)
@@ -189,9 +190,9 @@ Suggestions steps_for_phase(const RunState& state, const std::string& run, RunPh
   if (const auto secrets = names_in(error, "secrets");
       error.code == Code::secret_changed && !secrets.empty()) {
     return {with_names(
-                continuation(state, run, "if the secret was rotated: continues with the new value"),
+                continuing(state, run, "if the secret was rotated: continues with the new value"),
                 "--may-change", secrets),
-            continuation(state, run, "continues after you restore the original value")};
+            continuing(state, run, "continues after you restore the original value")};
   }
   if (state.cancel) {
     return steps_for_cancelled(state, run, phase);
@@ -199,35 +200,36 @@ Suggestions steps_for_phase(const RunState& state, const std::string& run, RunPh
   if (phase == RunPhase::waiting) {
     return steps_for_waiting(state, run, now);
   }
-  if (Suggestions steps = steps_for_stop(state, run, error); !steps.empty()) {
+  if (RankedAnswers steps = steps_for_stop(state, run, error); !steps.empty()) {
     return steps;
   }
   if (phase == RunPhase::failed) {
     return with_stops_answered(state, run, steps_after_failure(state, run));
   }
   if (error.code == Code::target_changed) {
-    return {continuation(state, run, "continues after you have followed the hint"),
-            Suggestion{"cancel", run, "if the target is gone: ends the run"}.with("--force")};
+    return {continuing(state, run, "continues after you have followed the hint"),
+            RankedAnswer{"cancel", run, "if the target is gone: ends the run"}.with("--force")};
   }
   return with_stops_answered(state, run, {way_on(state, run, nullptr)});
 }
 
 /// Orders the commands by rank, without duplicates, and completes their options.
-Suggestions in_order(const RunState& state, const std::string& run, Suggestions steps) {
+RankedAnswers in_order(const RunState& state, const std::string& run, RankedAnswers steps) {
   if (state.cancel) {
     steps.push_back(
-        Suggestion{"cancel", run, "cancels the run without running anything else"}.with("--force"));
+        RankedAnswer{"cancel", run, "cancels the run without running anything else"}.with(
+            "--force"));
   }
-  std::ranges::stable_sort(steps, {}, &Suggestion::rank);
+  std::ranges::stable_sort(steps, {}, &RankedAnswer::rank);
   if (!steps.empty() && steps.front().repeats_calls) {
     steps.insert(
         steps.begin(),
         {"cancel", run, "ends the run without repeating anything" + new_run_repeats(state)});
   }
   const SuggestionContext kept = kept_options(state, run);
-  Suggestions distinct;
-  for (Suggestion& step : steps) {
-    step = with_kept_options(std::move(step), kept);
+  RankedAnswers distinct;
+  for (RankedAnswer& step : steps) {
+    step.options = with_kept_options(step.line(), kept).options;
     if (std::ranges::none_of(distinct,
                              [&step](const auto& other) { return other.is_same_command(step); })) {
       distinct.push_back(std::move(step));
@@ -249,33 +251,39 @@ State step_state_now(const StepState& step, bool driven) {
   return step.state == State::running && !driven ? State::interrupted : step.state;
 }
 
-Suggestions next_steps(const RunState& state, const std::string& run, RunPhase phase,
-                       Timestamp now) {
+RankedAnswers next_steps(const RunState& state, const std::string& run, RunPhase phase,
+                         Timestamp now) {
   const bool is_idle = !state.finished && phase != RunPhase::running;
-  return is_idle ? in_order(state, run, steps_for_phase(state, run, phase, now)) : Suggestions();
+  return is_idle ? in_order(state, run, steps_for_phase(state, run, phase, now)) : RankedAnswers();
 }
 
-Suggestions steps_for_conflicts(const RunState& state, const std::string& run,
-                                const std::vector<OpenConflict>& conflicts) {
+RankedAnswers steps_for_conflicts(const RunState& state, const std::string& run,
+                                  const std::vector<OpenConflict>& conflicts) {
   const Json detail = Error::from_json(state.error).detail;
-  const Suggestion resume = continuation(state, run);
+  const RankedAnswer resume = continuing(state, run);
   return in_order(
       state, run,
       answer_commands(state, conflicts, resume.with(parse_options(string_field(detail, "flags"))),
                       resume.with(parse_options(string_field(detail, "rerun_flags")))));
 }
 
-Suggestions steps_after_repair(const RunState& state, const std::string& run) {
+RankedAnswers steps_after_repair(const RunState& state, const std::string& run) {
   return in_order(state, run,
-                  with_stops_answered(state, run, {continuation(state, run, "continues the run")}));
+                  with_stops_answered(state, run, {continuing(state, run, "continues the run")}));
 }
 
-Suggestions safe_steps(Suggestions steps) {
-  std::erase_if(steps, [](const Suggestion& step) { return step.repeats_calls; });
-  return steps;
+std::optional<CommandLine> command_instead_of_resume(const RunState& state, const std::string& run,
+                                                     RunPhase phase, Timestamp now) {
+  const RankedAnswers steps = next_steps(state, run, phase, now);
+  const auto first = std::ranges::find(steps, false, &RankedAnswer::repeats_calls);
+  const bool is_resume_vain =
+      first != steps.end() &&
+      (first->command == "rewind" || first->command == "cancel" || first->has("--retry-failed") ||
+       (phase != RunPhase::unknown && first->has("--limit")));
+  return is_resume_vain ? std::optional(first->line()) : std::nullopt;
 }
 
-bool must_choose(const Suggestions& steps) {
+bool must_choose(const RankedAnswers& steps) {
   return !steps.empty() && steps.front().is_choice;
 }
 
@@ -285,15 +293,17 @@ bool is_ended_next(const RunState& state, const Json& error) {
   return state.cancel && !is_of_cancel && !is_under(string_field(error, "path"), "finally");
 }
 
-Suggestions look_commands(const RunState& state, const std::string& run, RunPhase phase) {
+std::vector<CommandLine> look_commands(const RunState& state, const std::string& run,
+                                       RunPhase phase) {
   const bool has_failed = phase == RunPhase::failed || phase == RunPhase::unknown;
   const StepState* failed = has_failed ? failed_step(state) : nullptr;
   if (has_failed && failed == nullptr) {
     failed = first_tolerated_cause(state);
   }
-  return failed == nullptr
-             ? Suggestions()
-             : Suggestions{{"logs", run, {}, failed->path}, {"show", run, {}, failed->path}};
+  if (failed == nullptr) {
+    return {};
+  }
+  return {CommandLine{"logs", run, {}, failed->path}, CommandLine{"show", run, {}, failed->path}};
 }
 
 }  // namespace runbook

@@ -3,21 +3,21 @@
 
 #include <string>
 
-#include "engine/advice/suggestion.h"
+#include "engine/advice/ranked_answer.h"
 #include "engine/journal/run_state.h"
 
 namespace runbook {
 
 /// Returns the command that precedes the answers if none of them is harmless.
-Suggestion status_suggestion(const std::string& run);
+RankedAnswer status_suggestion(const std::string& run);
 /// Returns the commands for JSON, hints and notifications: with the answers to a correction, with
 /// each --yes that is needed, and after status_suggestion() where that applies.
-Suggestions unattended_steps(const RunState& state, Suggestions steps);
+RankedAnswers unattended_steps(const RunState& state, RankedAnswers steps);
 /// Replaces rewinds and combinations of --rerun with --from, and adds the command that starts over.
 /// With `confirms`, each command has the --yes that it needs without a terminal.
-Suggestions offered_steps(const RunState& state, const std::string& run, Suggestions steps,
-                          bool confirms);
+RankedAnswers offered_steps(const RunState& state, const std::string& run, RankedAnswers steps,
+                            bool confirms);
 /// Returns those of the offered commands that a stop prints. `status` prints all.
-Suggestions printed_steps(Suggestions steps);
+RankedAnswers printed_steps(RankedAnswers steps);
 
 }  // namespace runbook

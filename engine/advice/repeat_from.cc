@@ -34,7 +34,7 @@ CommandLine::Options rerun_options_from(const RunState& state, const std::string
       name = parent_path(name);
     }
     if (named.insert(name).second) {
-      options.push_back({"--rerun", shown_step(state, std::string(name))});
+      options.push_back({"--rerun", typed_step(state, std::string(name))});
     }
   }
   return options;
@@ -53,7 +53,7 @@ std::optional<CommandLine> command_to_repeat_from(const RunState& state, const s
   const std::string names = once_steps_text(state, repeated_by_rewind(state, step, paths));
   CommandLine::Options options = has_succeeded
                                      ? rerun_options_from(state, step, paths)
-                                     : with_confirmation({{"--from", shown_step(state, step)}});
+                                     : with_confirmation({{"--from", typed_step(state, step)}});
   if (options.empty()) {
     return std::nullopt;
   }

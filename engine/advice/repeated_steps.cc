@@ -15,6 +15,7 @@
 #include "engine/journal/records/input_records.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/rewind.h"
+#include "engine/journal/shown_step.h"
 
 namespace runbook {
 namespace {
@@ -23,6 +24,7 @@ struct RepeatedName {
   std::string_view path;
   std::size_t steps = 0;  ///< more than one for a loop
   bool is_once = false;
+  std::string shown{};
 };
 
 bool has_finished_work(const RunState& state, const StepState& step) {
@@ -56,7 +58,9 @@ std::vector<RepeatedName> repeated_names(const RunState& state,
       }
     }
     const auto [position, is_new] = positions.try_emplace(name, names.size());
-    RepeatedName& entry = is_new ? names.emplace_back(RepeatedName{name}) : names[position->second];
+    RepeatedName& entry =
+        is_new ? names.emplace_back(RepeatedName{.path = name, .shown = shown_step(state, name)})
+               : names[position->second];
     entry.steps += is_under_any(parent_path(step.path), paths) ? 0U : 1U;
     entry.is_once = entry.is_once || has_finished_call(state, step);
   }
@@ -69,8 +73,8 @@ std::string folded_names(const std::vector<RepeatedName>& names, std::size_t roo
   std::size_t omitted = 0;
   for (const RepeatedName& name : names) {
     if (text.empty() || names.size() == 2 ||
-        (omitted == 0 && text.size() + name.path.size() + 4 <= room)) {
-      text += fmt::format("{}\"{}\"", text.empty() ? "" : ", ", name.path);
+        (omitted == 0 && text.size() + name.shown.size() + 4 <= room)) {
+      text += fmt::format("{}\"{}\"", text.empty() ? "" : ", ", name.shown);
     } else {
       omitted += name.steps;
     }
@@ -103,7 +107,7 @@ std::string repeated_steps_text(const RunState& state, const std::vector<std::st
   std::vector<RepeatedName> enclosing;
   std::size_t others = 0;
   for (const RepeatedName& name : names) {
-    text += fmt::format("{}\"{}\"{}", text.empty() ? "" : ", ", name.path,
+    text += fmt::format("{}\"{}\"{}", text.empty() ? "" : ", ", name.shown,
                         name.is_once ? " (not idempotent)" : "");
     if (name.is_once) {
       once.push_back(name);
@@ -114,7 +118,7 @@ std::string repeated_steps_text(const RunState& state, const std::vector<std::st
       const StepState* outer = state.find_step(path);
       if (outer != nullptr && has_result(outer->state) &&
           std::ranges::count(enclosing, path, &RepeatedName::path) == 0) {
-        enclosing.push_back({path, 1});
+        enclosing.push_back({.path = path, .steps = 1, .shown = shown_step(state, path)});
       }
     }
   }

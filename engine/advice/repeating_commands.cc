@@ -12,6 +12,7 @@
 #include "engine/advice/repeated_steps.h"
 #include "engine/advice/repetition_risks.h"
 #include "engine/advice/suggested_commands.h"
+#include "engine/base/advice_text.h"
 #include "engine/base/path.h"
 #include "engine/journal/locations/left_files.h"
 #include "engine/journal/rewind.h"
@@ -26,10 +27,11 @@ bool has_steps_under(const RunState& state, const std::string& path) {
 
 }  // namespace
 
-std::vector<std::string> restarted_steps(const RunState& state, const Suggestion& suggestion) {
+std::vector<std::string> restarted_steps(const RunState& state,
+                                         const CommandLine::Options& options) {
   std::vector<std::string> steps;
   std::set<std::string_view> reruns;
-  for (const Suggestion::Option& option : suggestion.options) {
+  for (const CommandLine::Option& option : options) {
     if (option.flag == "--rerun") {
       reruns.insert(option.step);
     } else if ((option.flag == "--to" || option.flag == "--from") &&
@@ -49,9 +51,9 @@ std::vector<std::string> restarted_steps(const RunState& state, const Suggestion
   return steps;
 }
 
-Suggestion with_repeated_work(const RunState& state, Suggestion suggestion,
-                              const IsLostCall& is_lost) {
-  const std::vector<std::string> steps = restarted_steps(state, suggestion);
+RankedAnswer with_repeated_work(const RunState& state, RankedAnswer suggestion,
+                                const IsLostCall& is_lost) {
+  const std::vector<std::string> steps = restarted_steps(state, suggestion.options);
   Repetitions calls = repeated_in_steps(state, steps);
   if (is_lost != nullptr) {
     std::erase_if(calls, [&is_lost](const Repetition& repetition) {
@@ -65,7 +67,7 @@ Suggestion with_repeated_work(const RunState& state, Suggestion suggestion,
   if (suggestion.name.empty()) {
     suggestion.meaning += files.empty() ? "" : "; overwrites " + files;
     suggestion.meaning += names.empty() ? "" : "; repeats " + names;
-    const std::string keys = renewed_keys_text(state, suggestion);
+    const std::string keys = renewed_keys_text(state, suggestion.options);
     suggestion.meaning += keys.empty() ? "" : "; " + keys;
   } else {  // it answers a correction
     suggestion.repeated = "repeats " + repeated_steps_text(state, steps);
@@ -85,28 +87,29 @@ Suggestion with_repeated_work(const RunState& state, Suggestion suggestion,
 std::vector<std::string> repeats_in_hint(const RunState& state, const std::string& run,
                                          std::string_view hint) {
   std::vector<std::string> sentences;
-  for (const Suggestion& found : commands_in(hint)) {
+  for (const CommandLine& found : commands_in(hint)) {
     const std::string names =
-        once_steps_text(state, repeated_in_steps(state, restarted_steps(state, found)));
+        once_steps_text(state, repeated_in_steps(state, restarted_steps(state, found.options)));
     if (!names.empty() && (found.run.empty() || found.run == run || found.run == "@last")) {
       sentences.push_back(fmt::format("the hint's {} repeats {}",
-                                      found.has("--rerun") ? "--rerun" : "rewind", names));
+                                      has_option(found.options, "--rerun") ? "--rerun" : "rewind",
+                                      names));
     }
   }
   return sentences;
 }
 
-std::string repeats_comment(const RunState& state, const Suggestion& suggestion) {
+std::string repeats_comment(const RunState& state, const CommandLine::Options& options) {
   const std::string names =
-      once_steps_text(state, repeated_in_steps(state, restarted_steps(state, suggestion)));
-  const std::string keys = renewed_keys_text(state, suggestion);
+      once_steps_text(state, repeated_in_steps(state, restarted_steps(state, options)));
+  const std::string keys = renewed_keys_text(state, options);
   return names.empty() ? keys : "repeats " + names + (keys.empty() ? "" : "; " + keys);
 }
 
-CommandLine command_with_repeats(const RunState& state, const Suggestion& suggestion) {
-  CommandLine command = with_kept_options(suggestion, kept_options(state, suggestion.run)).line();
-  command.comment = repeats_comment(state, suggestion);
-  return command;
+CommandLine command_with_repeats(const RunState& state, CommandLine command) {
+  const SuggestionContext kept = kept_options(state, command.run);
+  command.comment = repeats_comment(state, command.options);
+  return with_kept_options(std::move(command), kept);
 }
 
 std::string new_run_repeats(const RunState& state, const char* prefix) {
@@ -126,27 +129,28 @@ std::string new_run_repeats(const RunState& state, const char* prefix) {
   return names.empty() ? "" : prefix + names;
 }
 
-Suggestion rerun_suggestion(const RunState& state, const std::string& run,
-                            const std::vector<std::string>& steps, std::string meaning,
-                            const IsLostCall& is_lost) {
-  Suggestion rerun = continuation(state, run, std::move(meaning));
+RankedAnswer rerun_suggestion(const RunState& state, const std::string& run,
+                              const std::vector<std::string>& steps, std::string meaning,
+                              const IsLostCall& is_lost) {
+  RankedAnswer rerun = continuing(state, run, std::move(meaning));
   for (const std::string& step : steps) {
     rerun.options.push_back({"--rerun", step});
   }
   return with_repeated_work(state, std::move(rerun), is_lost);
 }
 
-Suggestion rewind_suggestion(const RunState& state, const std::string& run, const std::string& to,
-                             std::string meaning) {
-  const Suggestion bare{"rewind", run, std::move(meaning)};
+RankedAnswer rewind_suggestion(const RunState& state, const std::string& run, const std::string& to,
+                               std::string meaning) {
+  const RankedAnswer bare{"rewind", run, std::move(meaning)};
   if (!has_steps_under(state, to)) {  // it was renamed
     return bare.with("--to STEP");
   }
-  Suggestion rewind = with_repeated_work(state, bare.with("--to", to));
-  const RepetitionRisks risks = repetition_risks(state, rewind);
+  RankedAnswer rewind = with_repeated_work(state, bare.with("--to", to));
+  const RepetitionRisks risks = repetition_risks(state, rewind.options);
   rewind.preparation = tag_removal(risks);
   // Otherwise the meaning already says why the command needs a confirmation.
-  if (!rewind.repeats_calls && !risks.reasons.empty() && renewed_keys_text(state, rewind).empty()) {
+  if (!rewind.repeats_calls && !risks.reasons.empty() &&
+      renewed_keys_text(state, rewind.options).empty()) {
     rewind.meaning += "; " + risks.reasons.front();
   }
   if (!rewind.repeats_calls && !rewind.overwrites_files && risks.is_harmless()) {

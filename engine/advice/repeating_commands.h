@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "engine/advice/suggestion.h"
+#include "engine/advice/ranked_answer.h"
 #include "engine/journal/run_state.h"
 
 namespace runbook {
@@ -16,25 +16,26 @@ namespace runbook {
 using IsLostCall = std::function<bool(const CallState& call)>;
 
 /// Returns the steps that the command starts over, without those around them.
-std::vector<std::string> restarted_steps(const RunState& state, const Suggestion& suggestion);
+std::vector<std::string> restarted_steps(const RunState& state,
+                                         const CommandLine::Options& options);
 /// Completes the meaning with that work, and sets `repeats_calls`.
-Suggestion with_repeated_work(const RunState& state, Suggestion suggestion,
-                              const IsLostCall& is_lost = nullptr);
+RankedAnswer with_repeated_work(const RunState& state, RankedAnswer suggestion,
+                                const IsLostCall& is_lost = nullptr);
 /// Returns a sentence for each command in a hint that repeats a finished once call of the run.
 std::vector<std::string> repeats_in_hint(const RunState& state, const std::string& run,
                                          std::string_view hint);
 /// Returns a CommandLine::comment with the once calls that the command repeats, or nothing.
-std::string repeats_comment(const RunState& state, const Suggestion& suggestion);
-/// Returns the command of `suggestion` with the kept options and that comment, for a warning.
-CommandLine command_with_repeats(const RunState& state, const Suggestion& suggestion);
+std::string repeats_comment(const RunState& state, const CommandLine::Options& options);
+/// Returns the command with the kept options and that comment, for a warning.
+CommandLine command_with_repeats(const RunState& state, CommandLine command);
 /// Returns `; a new run repeats "pay"`, or nothing if no once call is finished or partly done.
 std::string new_run_repeats(const RunState& state, const char* prefix = "; a new run may repeat ");
 
-Suggestion rerun_suggestion(const RunState& state, const std::string& run,
-                            const std::vector<std::string>& steps, std::string meaning,
-                            const IsLostCall& is_lost = nullptr);
+RankedAnswer rerun_suggestion(const RunState& state, const std::string& run,
+                              const std::vector<std::string>& steps, std::string meaning,
+                              const IsLostCall& is_lost = nullptr);
 /// The command has --yes only if it is harmless.
-Suggestion rewind_suggestion(const RunState& state, const std::string& run, const std::string& to,
-                             std::string meaning);
+RankedAnswer rewind_suggestion(const RunState& state, const std::string& run, const std::string& to,
+                               std::string meaning);
 
 }  // namespace runbook

@@ -21,6 +21,7 @@
 #include "engine/journal/records/recorded_values.h"
 #include "engine/journal/records/result_users.h"
 #include "engine/journal/repeated_work.h"
+#include "engine/journal/shown_step.h"
 #include "engine/journal/waits/open_requests.h"
 
 namespace runbook {
@@ -57,7 +58,8 @@ class RiskFinder {
   /// `is_first`: the repetition starts at this step, so it is meant to read again.
   void add_risks(StepRisks& risks, const StepState& step, bool is_first) const {
     const auto add = [&](StepRisk risk, std::string_view clause) {
-      risks.try_emplace(risk, fmt::format(fmt::runtime(clause), '"' + step.path + '"'));
+      risks.try_emplace(
+          risk, fmt::format(fmt::runtime(clause), '"' + shown_step(state_, step.path) + '"'));
     };
     const StepUsage* usage = history_.usage_of(step);
     add_order_risk(risks, step);
@@ -81,13 +83,12 @@ class RiskFinder {
   void add_order_risk(StepRisks& risks, const StepState& step) const {
     const StepState* later = risks.contains(StepRisk::order) ? nullptr : effect_after_change(step);
     if (later == &step) {
-      risks[StepRisk::order] = fmt::format(
-          R"(if "{}" made a backup before its other changes, repeating it overwrites that backup)",
-          step.path);
+      risks[StepRisk::order] = fmt::format(R"("{}" has made several changes, and now sees them)",
+                                           shown_step(state_, step.path));
     } else if (later != nullptr) {
-      risks[StepRisk::order] = fmt::format(
-          R"(if "{}" made a backup before "{}" ran, repeating it overwrites that backup)",
-          step.path, later->path);
+      risks[StepRisk::order] =
+          fmt::format(R"("{}" ran before "{}", and now sees its changes)",
+                      shown_step(state_, step.path), shown_step(state_, later->path));
     }
   }
 
@@ -178,14 +179,14 @@ StepRisks risks_of_steps(const RunState& state, const std::set<std::string_view>
 
 }  // namespace
 
-std::string renewed_keys_text(const RunState& state, const Suggestion& command) {
+std::string renewed_keys_text(const RunState& state, const CommandLine::Options& options) {
   const std::set<std::string> random = scopes_with_random_values(state);
   if (random.empty()) {
     return {};
   }
-  const std::vector<std::string> steps = restarted_steps(state, command);
+  const std::vector<std::string> steps = restarted_steps(state, options);
   std::set<std::string_view> scopes(steps.begin(), steps.end());
-  for (const Suggestion::Option& option : command.options) {
+  for (const CommandLine::Option& option : options) {
     if (option.flag == "--rerun") {  // a group has values of its own
       scopes.insert(option.step);
     }
@@ -204,12 +205,12 @@ std::string renewed_keys_text(const RunState& state, const Suggestion& command) 
       count > 1 ? fmt::format(" and {} more", count - 1) : "");
 }
 
-RepetitionRisks repetition_risks(const RunState& state, const Suggestion& command) {
-  const std::vector<std::string> steps = restarted_steps(state, command);
+RepetitionRisks repetition_risks(const RunState& state, const CommandLine::Options& options) {
+  const std::vector<std::string> steps = restarted_steps(state, options);
   const std::set<std::string_view> paths(steps.begin(), steps.end());
   RepetitionRisks found{.repeats_calls = needs_confirmation(repeated_in_steps(state, steps)),
                         .tags = tags_created_in(state, paths)};
-  if (std::string keys = renewed_keys_text(state, command); !keys.empty()) {
+  if (std::string keys = renewed_keys_text(state, options); !keys.empty()) {
     found.reasons.push_back(std::move(keys));
   }
   for (auto& [risk, reason] : risks_of_steps(state, paths)) {
@@ -251,7 +252,8 @@ std::string risky_idempotent_work(const RunState& state) {
   }
   if (!followed.empty()) {
     const std::size_t others = followed.size() - 1;
-    parts.push_back(fmt::format("\"{}\"{} (which may overwrite a backup)", followed.front()->path,
+    parts.push_back(fmt::format("\"{}\"{} (which would see the later changes of this run)",
+                                shown_step(state, followed.front()->path),
                                 others > 0 ? fmt::format(" and {} more", others) : ""));
   }
   return fmt::format("{}", fmt::join(parts, " and "));

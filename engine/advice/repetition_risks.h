@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/advice/suggestion.h"
+#include "engine/base/advice.h"
 #include "engine/journal/run_state.h"
 
 namespace runbook {
@@ -21,11 +21,11 @@ struct RepetitionRisks {
   bool is_harmless() const { return !repeats_calls && reasons.empty() && tags.empty(); }
 };
 
-/// Examines the work that the command's --from, --to or --rerun options discard.
-RepetitionRisks repetition_risks(const RunState& state, const Suggestion& command);
+/// Examines the work that these --from, --to or --rerun options discard.
+RepetitionRisks repetition_risks(const RunState& state, const CommandLine::Options& options);
 
-/// Returns the reason about the `uuid` and `random` values that the command discards, if it does.
-std::string renewed_keys_text(const RunState& state, const Suggestion& command);
+/// Returns the reason about the `uuid` and `random` values that they discard, if they do.
+std::string renewed_keys_text(const RunState& state, const CommandLine::Options& options);
 
 /// Returns the shell command that deletes the tags; nothing if there are none.
 std::string tag_removal(const RepetitionRisks& risks);

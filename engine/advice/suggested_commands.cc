@@ -18,10 +18,6 @@
 namespace runbook {
 namespace {
 
-CommandLine with_options_of(CommandLine command, const SuggestionContext& context) {
-  return complete(std::move(command), {.run = context.run, .options = context.kept});
-}
-
 /// `is_unnamed`: the command would select the latest run.
 Sentence shown_mention(CommandLine command, bool is_unnamed, const SuggestionContext& context) {
   // Only -p means the same to every command.
@@ -71,21 +67,24 @@ bool keeps_cancel_on_failure(const RunState& state) {
 
 }  // namespace
 
-Suggestion with_kept_options(Suggestion suggestion, const SuggestionContext& context) {
-  suggestion.options = with_options_of(suggestion.line(), context).options;
-  return suggestion;
+CommandLine with_kept_options(CommandLine command, const SuggestionContext& context) {
+  return complete(std::move(command), {.run = context.run, .options = context.kept});
 }
 
-Suggestion with_shown_steps(Suggestion suggestion, const RunState& state) {
-  suggestion.step = shown_step(state, suggestion.step);
-  for (Suggestion::Option& option : suggestion.options) {
-    option.step = shown_step(state, option.step);
+CommandLine with_shown_steps(CommandLine command, const RunState& state) {
+  command.step = typed_step(state, command.step);
+  for (CommandLine::Option& option : command.options) {
+    option.step = typed_step(state, option.step);
   }
-  return suggestion;
+  return command;
 }
 
 CommandLine shown_command(CommandLine command, const SuggestionContext& context) {
-  command = with_options_of(std::move(command), context);
+  if (command.command == "run" && !command.run.empty()) {
+    command.preparation =
+        line_text(shown_command({"cancel", std::exchange(command.run, {})}, context));
+  }
+  command = with_kept_options(std::move(command), context);
   const std::string name = command.command.substr(0, command.command.find(' '));
   if (std::ranges::count(context.state_commands, name) > 0 &&
       !has_option(command.options, "--state")) {
@@ -118,24 +117,19 @@ Sentence shown_sentence(const Sentence& sentence, const SuggestionContext& conte
 }
 
 void complete_hint(Error& error, const SuggestionContext& context) {
-  const Advice* current = current_advice(error);
+  const Decision* current = current_decision(error);
   if (current == nullptr && !has_default_hint(error)) {
     error.hint = render_suggestions(error.hint, context);
     return;
   }
-  Advice advice = current != nullptr ? *current : Advice{.text = hint_sentence(error)};
+  Decision advice = current != nullptr ? *current : Decision{.text = hint_sentence(error)};
   advice.text = shown_sentence(advice.text, context);
-  for (Advice::Answer& answer : advice.answers) {
-    for (Advice::Line& line : answer.commands) {
-      if (auto* command = std::get_if<CommandLine>(&line)) {
-        *command = shown_command(*command, context);
-      }
-    }
-    if (answer.mentioned) {
-      answer.mentioned = shown_command(*answer.mentioned, context);
+  for (Answer& answer : advice.answers) {
+    if (answer.command) {
+      answer.command = shown_command(*answer.command, context);
     }
   }
-  set_advice(error, std::move(advice));
+  set_decision(error, std::move(advice));
 }
 
 std::string StateOption::line(const CommandLine& command) const {
@@ -151,24 +145,16 @@ Error StateOption::completed(Error error) const {
   return error;
 }
 
-std::string render_command(const Suggestion& suggestion, const SuggestionContext& context) {
-  if (suggestion.command == "run" && !suggestion.run.empty()) {  // it replaces that run
-    return render_command({"cancel", suggestion.run}, context) + " && " +
-           render_command({.command = "run", .options = suggestion.options}, context);
-  }
-  return line_text(shown_command(suggestion.line(), context));
-}
-
 std::string render_suggestions(std::string_view text, const SuggestionContext& context) {
   std::string prose;
   bool follows_new_run = false;  // @last then refers to that run
-  while (std::optional<Suggestion> found = take_command(text, prose)) {
+  while (std::optional<CommandLine> found = take_command(text, prose)) {
     const bool is_unnamed = lacks_run(*found, text, context.run);
     if (!context.run.empty() && found->run == "@last" && !follows_new_run) {
       found->run = context.run;
     }
     follows_new_run = follows_new_run || found->command == "run";
-    prose += sentence_text(shown_mention(found->line(), is_unnamed, context));
+    prose += sentence_text(shown_mention(*found, is_unnamed, context));
   }
   return prose;
 }
@@ -186,14 +172,17 @@ SuggestionContext kept_options(const RunState& state, const std::string& run) {
 
 CommandLine recorded_resume(const RunState& state, const std::string& run,
                             CommandLine::Options own) {
-  return with_options_of({"resume", run, std::move(own)}, kept_options(state, run));
+  return with_kept_options({"resume", run, std::move(own)}, kept_options(state, run));
 }
 
-Suggestion continuation(const RunState& state, const std::string& run, std::string meaning) {
+CommandLine continuation(const RunState& state, const std::string& run) {
   const bool undoes = is_undo_submitted(state) || is_being_undone(state);
-  const Suggestion command = with_kept_options(
-      {undoes ? "undo" : "resume", run, std::move(meaning)}, kept_options(state, run));
-  return !undoes && keeps_cancel_on_failure(state) ? command.with("--cancel-on-failure") : command;
+  CommandLine command =
+      with_kept_options({undoes ? "undo" : "resume", run}, kept_options(state, run));
+  if (!undoes && keeps_cancel_on_failure(state)) {
+    command.options.push_back({"--cancel-on-failure"});
+  }
+  return command;
 }
 
 }  // namespace runbook

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "engine/advice/suggestion.h"
+#include "engine/base/advice.h"
 #include "engine/base/error.h"
 #include "engine/journal/run_state.h"
 
@@ -23,16 +23,15 @@ struct SuggestionContext {
   std::string state{};  ///< the value of --state; empty for the default store
   std::vector<std::string_view> state_commands{};  ///< the commands that take --state
   /// For the commands that execute `run`, unless they have the option. --until is only for resume.
-  std::vector<Suggestion::Option> kept{};
+  CommandLine::Options kept{};
   bool is_verbose = false;  ///< commands that execute a run get -v
 };
 
-Suggestion with_kept_options(Suggestion suggestion, const SuggestionContext& context);
-/// Applies shown_step() to the steps that the command names.
-Suggestion with_shown_steps(Suggestion suggestion, const RunState& state);
-/// Returns the command line.
-std::string render_command(const Suggestion& suggestion, const SuggestionContext& context = {});
-/// Returns the command as it is printed: with the kept options, --state and -v.
+CommandLine with_kept_options(CommandLine command, const SuggestionContext& context);
+/// Applies typed_step() to the steps that the command names.
+CommandLine with_shown_steps(CommandLine command, const RunState& state);
+/// Returns the command as it is printed: with the kept options, --state and -v. A `run` that names
+/// a run replaces it, and so follows its `cancel`.
 CommandLine shown_command(CommandLine command, const SuggestionContext& context);
 /// Does the same for each command. A `resume` without a run becomes the context's continuation.
 Sentence shown_sentence(const Sentence& sentence, const SuggestionContext& context);
@@ -48,7 +47,7 @@ CommandLine recorded_resume(const RunState& state, const std::string& run,
                             CommandLine::Options own);
 /// Returns `undo` if an undo has begun and the run is not cancelled, and otherwise `resume`, which
 /// also continues a cancel. It has the kept options.
-Suggestion continuation(const RunState& state, const std::string& run, std::string meaning = {});
+CommandLine continuation(const RunState& state, const std::string& run);
 
 class StateOption {
  public:
@@ -69,9 +68,6 @@ class StateOption {
   void keep_verbose() { context_.is_verbose = true; }
 
   /// Returns "runbook resume --state FOLDER 7f3a".
-  std::string render(const Suggestion& suggestion) const {
-    return render_command(suggestion, context_);
-  }
   std::string line(const CommandLine& command) const;
   Sentence shown(const Sentence& sentence) const { return shown_sentence(sentence, context_); }
   std::string text(const Sentence& sentence) const;

@@ -11,38 +11,6 @@
 #include "engine/base/text/shown_text.h"
 
 namespace runbook {
-namespace {
-
-std::string answer_in_hint(const Advice::Answer& answer, std::size_t column) {
-  std::string meaning = meaning_text(answer);
-  if (answer.commands.empty()) {
-    return meaning;
-  }
-  std::vector<std::string> lines;
-  lines.reserve(answer.commands.size());
-  for (const Advice::Line& line : answer.commands) {
-    lines.push_back(line_text(line));
-  }
-  switch (answer.layout) {
-    case Advice::Layout::below:
-      return fmt::format("{}:\n  {}", meaning, fmt::join(lines, "\n  "));
-    case Advice::Layout::listed:
-      return fmt::format("{}\n  {}", meaning, fmt::join(lines, "\n  "));
-    case Advice::Layout::commented:
-      return fmt::format("{}  # {}", fmt::join(lines, "\n"), meaning);
-    case Advice::Layout::appended:
-    case Advice::Layout::beside:
-      break;
-  }
-  if (!meaning.empty()) {
-    meaning += ": ";
-    meaning.resize(std::max(meaning.size(), column), ' ');
-  }
-  return fmt::format("{}{}", meaning, fmt::join(lines, "\n"));
-}
-
-}  // namespace
-
 void Sentence::append(Part part) {
   const auto* text = std::get_if<std::string>(&part);
   const auto* foreign = std::get_if<ForeignText>(&part);
@@ -85,6 +53,9 @@ std::string options_text(const CommandLine::Options& options) {
 }
 
 std::string line_text(const CommandLine& command) {
+  if (command.command.empty()) {
+    return command.preparation;
+  }
   std::vector<std::string> words{command.run, command.step};
   std::erase(words, "");
   words.insert(words.end(), command.words.begin(), command.words.end());
@@ -93,9 +64,8 @@ std::string line_text(const CommandLine& command) {
          (command.comment.empty() ? "" : "  # " + command.comment);
 }
 
-std::string line_text(const Advice::Line& line) {
-  const auto* command = std::get_if<CommandLine>(&line);
-  return command != nullptr ? line_text(*command) : std::get<ShellLine>(line).text;
+CommandLine shell_line(std::string text) {
+  return {.preparation = std::move(text)};
 }
 
 std::string sentence_text(const Sentence& sentence) {
@@ -145,25 +115,17 @@ Sentence sentence_with(std::string_view format, const std::vector<Sentence>& arg
   return sentence;
 }
 
-std::string meaning_text(const Advice::Answer& answer) {
-  constexpr std::string_view kPlace = "{}";
-  std::string text = answer.meaning;
-  if (answer.mentioned) {
-    text.replace(text.rfind(kPlace), kPlace.size(), line_text(*answer.mentioned));
-  }
-  return text;
-}
-
-std::string hint_text(const Advice& advice) {
+std::string hint_text(const Decision& advice) {
   std::vector<std::string> lines = advice.findings;
   if (!advice.text.empty()) {
     lines.insert(lines.begin(), sentence_text(advice.text));
   }
-  for (const Advice::Answer& answer : advice.answers) {
-    if (answer.layout == Advice::Layout::appended && !lines.empty()) {
-      lines.back() += "   " + answer_in_hint(answer, 0);
-    } else {
-      lines.push_back(answer_in_hint(answer, advice.column));
+  for (const Answer& answer : advice.answers) {
+    if (!answer.meaning.empty()) {
+      lines.push_back(answer.meaning + (answer.command ? ":" : ""));
+    }
+    if (answer.command) {
+      lines.push_back("  " + line_text(*answer.command));
     }
   }
   for (const std::string& note : advice.notes) {
@@ -172,35 +134,34 @@ std::string hint_text(const Advice& advice) {
   return fmt::format("{}", fmt::join(lines, "\n"));
 }
 
-void set_advice(Error& error, Advice advice) {
+void set_decision(Error& error, Decision advice) {
   error.hint = hint_text(advice);
-  error.advice = std::make_shared<const Advice>(std::move(advice));
+  error.decision = std::make_shared<const Decision>(std::move(advice));
 }
 
-Error advised_error(Code code, std::string message, Advice advice, Json detail) {
+Error advised_error(Code code, std::string message, Decision advice, Json detail) {
   Error error(code, std::move(message), {}, std::move(detail));
   if (!hint_text(advice).empty()) {  // otherwise, the code's default hint applies
-    set_advice(error, std::move(advice));
+    set_decision(error, std::move(advice));
   }
   return error;
 }
 
-void refuse_with_advice(Code code, std::string message, Advice advice, Json detail) {
+void refuse_with_advice(Code code, std::string message, Decision advice, Json detail) {
   throw advised_error(code, std::move(message), std::move(advice), std::move(detail))
       .with_effect(EffectDone::none);
 }
 
-Error answered_error(Code code, std::string message, std::vector<Advice::Answer> answers,
-                     Json detail) {
+Error answered_error(Code code, std::string message, std::vector<Answer> answers, Json detail) {
   return advised_error(code, std::move(message), {.answers = std::move(answers)},
                        std::move(detail));
 }
 
-void add_answer(Error& error, Advice::Answer answer) {
-  const Advice* current = current_advice(error);
-  Advice advice = current != nullptr ? *current : Advice{.text = hint_sentence(error)};
+void add_answer(Error& error, Answer answer) {
+  const Decision* current = current_decision(error);
+  Decision advice = current != nullptr ? *current : Decision{.text = hint_sentence(error)};
   advice.answers.push_back(std::move(answer));
-  set_advice(error, std::move(advice));
+  set_decision(error, std::move(advice));
 }
 
 bool has_default_hint(const Error& error) {
@@ -211,14 +172,15 @@ Sentence hint_sentence(const Error& error) {
   if (has_default_hint(error)) {
     return read_marked_hint(code_info(error.code).marked_hint);
   }
-  const Advice* advice = current_advice(error);
+  const Decision* advice = current_decision(error);
   return advice != nullptr && sentence_text(advice->text) == error.hint
              ? advice->text
              : Sentence(ForeignText{error.hint});
 }
 
-const Advice* current_advice(const Error& error) {
-  return error.advice && hint_text(*error.advice) == error.hint ? error.advice.get() : nullptr;
+const Decision* current_decision(const Error& error) {
+  return error.decision && hint_text(*error.decision) == error.hint ? error.decision.get()
+                                                                    : nullptr;
 }
 
 }  // namespace runbook

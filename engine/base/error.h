@@ -30,7 +30,7 @@ struct Repair {
   std::string meaning;   ///< "plans again"
 };
 
-struct Advice;  // advice.h
+struct Decision;  // decision.h
 
 struct Error : std::exception {
   Code code;
@@ -42,7 +42,7 @@ struct Error : std::exception {
   bool transient = false;
   EffectDone effect = EffectDone::unknown;
   /// What `hint` was rendered from. Null if the hint is only text. to_json() omits it.
-  std::shared_ptr<const Advice> advice;
+  std::shared_ptr<const Decision> decision;
 
   Error(Code code, std::string message, std::string hint = {}, Json detail = nullptr);
   /// Says whether the same may succeed later. Returns this error, to throw it.

@@ -77,6 +77,20 @@ std::string escape_key(std::string_view key) {
   return segment;
 }
 
+std::string unescape_key(std::string_view segment) {
+  std::string key;
+  while (!segment.empty()) {
+    std::string written(1, segment.front());
+    for (const char* special : {"/", "%", "*", "?"}) {
+      written = segment.starts_with(escape_key(special)) ? special : written;
+    }
+    key += written;
+    segment.remove_prefix(segment.starts_with(escape_key(written)) ? escape_key(written).size()
+                                                                   : 1);
+  }
+  return key;
+}
+
 std::string key_segment(std::string_view key) {
   check_segment(key);
   std::string segment = escape_key(key);

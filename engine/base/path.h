@@ -1,6 +1,6 @@
 #pragma once
 // Step paths: the identity of a step. A path is a list of segments joined by '/'; a segment never
-// holds a raw '/', so the joined text is the list. Paths are compared as text and never decoded.
+// holds a raw '/', so the joined text is the list. Paths are compared as text.
 
 #include <set>
 #include <string>
@@ -17,6 +17,8 @@ std::string name_segment(std::string_view name);
 std::string key_segment(std::string_view key);
 /// Escapes part of a key as key_segment does, without validating it.
 std::string escape_key(std::string_view key);
+/// Returns the key of an item as the recipe wrote it.
+std::string unescape_key(std::string_view segment);
 
 /// Returns "a/b/c" for "a/b" and "c"; "c" for "" and "c".
 std::string join_path(std::string_view parent, std::string_view segment);

@@ -25,8 +25,8 @@
 #include "engine/cli/shared/terminal.h"
 #include "engine/io/process/first_process.h"
 #include "engine/session/answer_obstacles.h"
+#include "engine/view/errors/decision_cards.h"
 #include "engine/view/errors/failure_card.h"
-#include "engine/view/errors/stop_card.h"
 #include "engine/web/actions/command_process.h"
 
 namespace runbook {
@@ -104,7 +104,7 @@ bool print_stop(Context& context, const Error& error) {
   }
   Style style = screen_style(arguments, output_format(arguments, true));
   style.width = style.framed ? context.err.size().columns : 0;
-  context.err.write(stop_card(error, style, context.state_option, can_ask(arguments)));
+  context.err.write(rejection_card(error, style, context.state_option, can_ask(arguments)));
   return true;
 }
 

@@ -148,7 +148,7 @@ void explain_script_arguments(const std::deque<Slot>& slots, Error& error) {
       continue;
     }
     if (std::string hint = lua::conversion_hint(slot.values.front()); !hint.empty()) {
-      set_advice(error, {.text = std::move(hint)});
+      set_decision(error, {.text = std::move(hint)});
     }
   }
 }

@@ -212,7 +212,7 @@ class RunFollower {
         fmt::format("job {} on {} {} ({}){}{}", state_.submission->job, state_.submission->cluster,
                     problem, job_->text(), job_->output.empty() ? "" : "\n", job_->output),
         format_advice("{}{}{}: {}\nor cancel the run: {}", ForeignText{job_->hint},
-                      job_->hint.empty() ? "" : "\n", remedy, continuation(state_, run_).line(),
+                      job_->hint.empty() ? "" : "\n", remedy, continuation(state_, run_),
                       CommandLine{"cancel", run_})));
   }
 

@@ -61,12 +61,12 @@ bool is_retried_for_answer(const RunState& state) {
 Error job_rejection(Error error, const std::string& run, const Submission& submission,
                     const Redactor& redactor) {
   if (error.code == Code::tool_missing || error.code == Code::tool_version) {
-    set_advice(error,
-               format_advice("add the tool to the image of clusters.{} in runbook.yaml, then {}",
-                             submission.cluster, CommandLine{"resume"}));
+    set_decision(error,
+                 format_advice("add the tool to the image of clusters.{} in runbook.yaml, then {}",
+                               submission.cluster, CommandLine{"resume"}));
   } else if (error.code == Code::parameters_invalid || error.code == Code::state_key_missing ||
              error.code == Code::secret_source_failed) {
-    set_advice(
+    set_decision(
         error,
         format_advice(
             "a job gets its secrets from clusters.{}.secrets in runbook.yaml; check those and the "

@@ -156,8 +156,8 @@ std::string predicted_lock(const ClusterContext& context, RunOptions options, Op
 }
 
 /// Returns the last answer to a changed parameter.
-Advice::Answer cluster_restart_answer(const RunState& state, const Header& header,
-                                      RunOptions options, const CheckedParameters& typed) {
+Answer cluster_restart_answer(const RunState& state, const Header& header, RunOptions options,
+                              const CheckedParameters& typed) {
   Json kept = Json::object();
   for (const auto& entry : state.created.parameters.items()) {
     kept[entry.key()] = typed.values.contains(entry.key()) ? Json() : entry.value();
@@ -171,10 +171,10 @@ Advice::Answer cluster_restart_answer(const RunState& state, const Header& heade
     if (std::optional<CommandLine> restart = restart_command(invocation)) {
       const std::string repeats = new_run_repeats(state);
       restart->needs_confirmation = !repeats.empty();
-      return {"Start over" + repeats, {*restart}, Advice::Layout::below};
+      return {"Start over" + repeats, {*restart}};
     }
   }
-  return {"Cancel the run", {CommandLine{"cancel", options.run}}, Advice::Layout::below};
+  return {"Cancel the run", {CommandLine{"cancel", options.run}}};
 }
 
 /// The job compares the parameters too, including paths and URLs with secrets, but by then this
@@ -203,19 +203,15 @@ void reject_changed_parameters(const RunState& state, const Header& header,
   RunOptions accepted = options;
   accepted.may_change.insert(accepted.may_change.end(), changed.begin(), changed.end());
   const Invocation accepting = typed_invocation(accepted, header.parameters);
-  constexpr Advice::Layout kBelow = Advice::Layout::below;
   throw answered_error(Code::parameters_changed,
                        fmt::format("{} {} changed since the run was started",
                                    fmt::join(changed, ", "), changed.size() == 1 ? "has" : "have"),
                        {{"List the finished steps that used the old value",
-                         {repeated_command(accepting, {{"--dry-run"}})},
-                         kBelow},
+                         {repeated_command(accepting, {{"--dry-run"}})}},
                         {"Use the new value. Add --rerun for each step that needs it",
-                         {repeated_command(accepting.with(placement))},
-                         kBelow},
+                         {repeated_command(accepting.with(placement))}},
                         {"Keep the old value",
-                         {repeated_command(invocation_of(options, options.run).with(placement))},
-                         kBelow},
+                         {repeated_command(invocation_of(options, options.run).with(placement))}},
                         cluster_restart_answer(state, header, options, typed)},
                        Json::object())
       .with_effect(EffectDone::none);

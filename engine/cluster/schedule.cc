@@ -178,7 +178,7 @@ Error schedule_error(Error error, const std::string& cluster) {
   error.message = fmt::format("cluster {}: {}", cluster, error.message);
   complete_hint(error, {.continuation = Continuation::repeat_command});
   if (error.code == Code::nomad_job_invalid) {
-    set_advice(error, format_advice("check --schedule, and {}", hint_sentence(error)));
+    set_decision(error, format_advice("check --schedule, and {}", hint_sentence(error)));
   }
   return error;
 }

@@ -8,6 +8,7 @@
 #include <thread>
 #include <utility>
 
+#include "engine/base/advice_text.h"
 #include "engine/base/duration.h"
 #include "engine/base/tick_key.h"
 #include "engine/cluster/schedule.h"
@@ -38,7 +39,7 @@ RunDraft scheduled_draft(Store& store, const Json& schedule, const std::string& 
                  .lock = schedule.at("lock"),
                  .is_fresh = schedule.at("fresh"),
                  .is_tick = true,
-                 .commands = {ShellLine{"create the schedule with --fresh"}}};
+                 .commands = {shell_line("create the schedule with --fresh")}};
   if (schedule.contains("parameter_files")) {
     draft.parameter_files =
         records::kParameterFiles.event(schedule.at("parameter_files").get<records::FileList>());

@@ -11,8 +11,8 @@
 
 namespace runbook {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(KeptSteps, kept, changed_files, next, expected,
-                                                open, notes, attempt)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(KeptSteps, kept, changed_files, next, open, notes,
+                                                attempt)
 
 namespace {
 

@@ -88,8 +88,8 @@ Error job_not_created(const std::string& run, const Submission& submission, cons
               fmt::format("cannot create the job of run {} on {}: {}", run, submission.cluster,
                           error.message),
               error.hint, Json{{kNotCreated, run}});
-  set_advice(cause, format_advice("{}\nto submit the job again: {}", hint_sentence(error),
-                                  CommandLine{"resume"}));
+  set_decision(cause, format_advice("{}\nto submit the job again: {}", hint_sentence(error),
+                                    CommandLine{"resume"}));
   return with_run_in_hint(cause, run, JobRequest::from_json(submission.request).purpose);
 }
 

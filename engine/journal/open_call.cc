@@ -2,7 +2,6 @@
 
 #include <fmt/core.h>
 
-#include "engine/base/formats/decoded_result.h"
 #include "engine/base/text/shown_text.h"
 
 namespace runbook {
@@ -90,16 +89,6 @@ std::string call_command(const CallState& call) {
   return command.empty() ? call.primitive : "`" + one_line(command, kLongestArguments) + "`";
 }
 
-std::string missing_result_text(const CallState& call) {
-  if (call.forgotten || !call.said_done.value_or(false)) {
-    return {};
-  }
-  const Json result = call.result.empty() ? Json() : call.result.parse();
-  if (lacks_decoded_value(call.arguments, result)) {
-    return fmt::format(" as '{}'", kDecodedResultForm);
-  }
-  return result.is_null() ? ", which is nil ('{}' if no field matters)" : "";
-}
 
 std::string listed_calls(const std::vector<std::string>& names) {
   std::string text;

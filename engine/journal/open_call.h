@@ -27,9 +27,6 @@ std::string described_call(const CallState& call);
 /// Returns a short form for a sentence: the command in backquotes, or else its primitive and the
 /// text of its intent.
 std::string call_command(const CallState& call);
-/// Continues "the result of CALL" with the form that it needs, if an operator has marked the call
-/// done without one that the recipe can read. Otherwise returns an empty string.
-std::string missing_result_text(const CallState& call);
 /// Joins the first three names with commas, and says whether there are more.
 std::string listed_calls(const std::vector<std::string>& names);
 

@@ -176,7 +176,7 @@ std::vector<std::string> forgotten_paths(const RunState& state, std::string_view
 std::string near_step(const RunState& state, std::string_view path) {
   std::vector<std::string> names;
   for (const StepState& step : state.steps) {
-    names.push_back(shown_step(state, step.path));
+    names.push_back(typed_step(state, step.path));
   }
   return did_you_mean(path, names);
 }
@@ -225,16 +225,15 @@ void reject_steps_below_decision(const RunState& state, const std::string& run,
       if (step == nullptr || !is_decision(*step) || std::ranges::count(paths, above) > 0) {
         continue;
       }
-      const std::string outer = shown_step(state, above);
-      const Advice::Answer rerun{"to run all of it again",
-                                 {CommandLine{"resume", run, {{"--rerun", outer}}}}};
-      const Advice::Answer withdraw{
-          "to withdraw that decision first",
-          {CommandLine{"mark", run, {{"--reason '...'"}}, outer, {"not-done"}}}};
+      const std::string outer = typed_step(state, above);
+      const Answer rerun{"to run all of it again",
+                         {CommandLine{"resume", run, {{"--rerun", outer}}}}};
+      const Answer withdraw{"to withdraw that decision first",
+                            {CommandLine{"mark", run, {{"--reason '...'"}}, outer, {"not-done"}}}};
       throw answered_error(
           Code::record_protected,
           fmt::format(R"("{}" cannot run, because "{}" is {}. Nothing was changed)",
-                      shown_step(state, path), outer, decision_text(*step)),
+                      typed_step(state, path), outer, decision_text(*step)),
           {state.finished ? rerun : withdraw});
     }
   }

@@ -34,7 +34,6 @@ struct RunReport {
 struct KeptSteps {
   std::vector<std::string> kept, changed_files;
   std::string next;                     ///< what is attempted now
-  std::vector<std::string> expected;    ///< what followed it in the last finished run of the recipe
   std::vector<std::string> open = {};   ///< calls whose end is not recorded
   std::vector<std::string> notes = {};  ///< NextSession::definite_notes
   std::uint32_t attempt = 0;            ///< of `next`; 0 if it is not worth showing
@@ -70,7 +69,26 @@ struct Prompt {
     lines.push_back("  " + line_text(command));
     commands.push_back(std::move(command));
   }
+  /// Adds a choice for each answer with a key, and the commands of the others.
+  void add_answers(const std::vector<Answer>& answers);
 };
+
+/// `word` replaces the key's label with one that suits the question.
+inline Prompt::Choice choice_of(PromptKey key, std::string meaning, std::string_view word = {}) {
+  return {static_cast<char>(key), std::string(word.empty() ? key_label(key) : word),
+          std::move(meaning)};
+}
+
+inline void Prompt::add_answers(const std::vector<Answer>& answers) {
+  for (const Answer& answer : answers) {
+    if (answer.key) {
+      choices.push_back(choice_of(*answer.key, answer.meaning));
+    } else if (answer.command) {
+      lines.push_back("Or leave, and run this command; " + answer.meaning + ":");
+      add_command(*answer.command);
+    }
+  }
+}
 
 /// Told on the loop thread. Secrets are masked in all texts. Whoever drives the run keeps it alive
 /// longer. Each function does nothing here.

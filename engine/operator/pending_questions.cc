@@ -43,8 +43,8 @@ void offer_previous_log(const Session& session, Prompt& prompt) {
           is_under(step->path, scope) && std::filesystem::exists(log, absent)) {
         const std::string meaning =
             fmt::format("show all output of \"{}\"", shown_step(state, step->path));
-        prompt.choices.insert(prompt.choices.end() - 1,
-                              {'o', "[o]utput", meaning, false, log.string()});
+        prompt.choices.insert(prompt.choices.end() - 1, choice_of(PromptKey::output, meaning))
+            ->log = log.string();
         return;
       }
     }
@@ -206,15 +206,17 @@ Task<void> PendingQuestions::ask_verdict(std::string step, CancelPtr cancel) {
   }
   offer_previous_log(parts_.session, shown);
   if (may_only_deny(step)) {
-    std::erase_if(shown.choices, [](const Prompt::Choice& choice) { return choice.key == 'a'; });
+    std::erase_if(shown.choices, [](const Prompt::Choice& choice) {
+      return choice.key == static_cast<char>(PromptKey::approve);
+    });
     shown.lines.emplace_back("  You started this run, so another user must answer.");
   }
   const std::optional<std::string> key = co_await dialog_.prompt(std::move(shown), cancel);
-  if (key != "a" && key != "d") {
+  if (!is_key(key, PromptKey::approve) && !is_key(key, PromptKey::deny)) {
     co_return;  // left open
   }
   Instruction said = dialog_.instruction(Instruction::Kind::approve, step);
-  if (key == "d") {
+  if (is_key(key, PromptKey::deny)) {
     said.kind = Instruction::Kind::deny;
     Prompt why = comment_prompt(step);
     const std::optional<std::string> comment = co_await dialog_.prompt(std::move(why), cancel);

@@ -86,7 +86,7 @@ std::string command_for(const std::string& run, const std::string& step, const Q
 
 /// No other prompt offers this key, and no word contains it.
 Prompt::Choice run_all_choice() {
-  return {'!', "[!] all", "run everything that remains; gates still ask"};
+  return choice_of(PromptKey::all, "run everything that remains; gates still ask");
 }
 
 }  // namespace
@@ -96,10 +96,12 @@ Prompt verdict_prompt(const StepState& step, const Question& question, Timestamp
   prompt.step = step.path;
   prompt.lines = described(step, question, now);
   const bool manual = step.kind == Kind::manual;
-  prompt.choices = {{'a', manual ? "[a] it is done" : "[a]pprove", "the run continues", true},
-                    {'d', manual ? "[d] it cannot be done" : "[d]eny",
-                     "the step fails; you are asked again on resume"},
-                    {'x', "[x] leave", "the question stays open; others can answer it"}};
+  prompt.choices = {
+      choice_of(PromptKey::approve, "the run continues", manual ? "[a] it is done" : ""),
+      choice_of(PromptKey::deny, "the step fails; you are asked again on resume",
+                manual ? "[d] it cannot be done" : ""),
+      choice_of(PromptKey::leave, "the question stays open; others can answer it")};
+  prompt.choices.front().is_yes = true;
   return prompt;
 }
 
@@ -134,10 +136,9 @@ Prompt attempt_prompt(const std::string& step, Kind kind, const StepState* befor
                           state_name(before->state));
   }
   prompt.lines = {fmt::format("next: {} ({}{})", step, kind_name(kind), history)};
-  prompt.choices = {{'y', "[y]es", "run this step"},
-                    {'s', "[s]kip", "skip this step permanently; its result is nil"},
-                    run_all_choice(),
-                    {'q', "[q]uit", "stop here; the state is saved"}};
+  prompt.choices = {choice_of(PromptKey::yes, "run this step"),
+                    choice_of(PromptKey::skip, "skip this step permanently; its result is nil"),
+                    run_all_choice(), choice_of(PromptKey::quit, "stop here; the state is saved")};
   return prompt;
 }
 
@@ -146,11 +147,11 @@ Prompt call_prompt(const std::string& step, const std::string& description) {
   prompt.step = step;
   prompt.lines = {fmt::format("next call in {}:", step)};
   add_text(prompt.lines, description);
-  prompt.choices = {{'y', "[y]es", "make this call"},
-                    {'t', "[t]his step", "make this call and the remaining calls of this step"},
-                    {'o', "[o]nly steps", "make this call, and from now on ask only before steps"},
-                    run_all_choice(),
-                    {'q', "[q]uit", "stop before this call; the state is saved"}};
+  prompt.choices = {
+      choice_of(PromptKey::yes, "make this call"),
+      choice_of(PromptKey::this_step, "make this call and the remaining calls of this step"),
+      choice_of(PromptKey::only_steps, "make this call, and from now on ask only before steps"),
+      run_all_choice(), choice_of(PromptKey::quit, "stop before this call; the state is saved")};
   return prompt;
 }
 
@@ -172,20 +173,22 @@ Prompt unknown_prompt(const StepState& step, const RunState& state, const std::s
       has_open_resource(state, step.path) ? "; open calls are resolved first" : "";
   if (!state.open_calls_of(step.path).empty()) {
     prompt.choices = {
-        {'y', "[y]es, it finished", "or you have finished it by hand: the step continues"},
-        {'n', "[n]o, or only partly",
-         "repeat this call, with any part that it did; keep the step's progress"}};
+        choice_of(PromptKey::yes, "or you have finished it by hand: the step continues",
+                  "[y]es, it finished"),
+        choice_of(PromptKey::no,
+                  "repeat this call, with any part that it did; keep the step's progress",
+                  "[n]o, or only partly")};
     if (has_unfinished_call(step)) {
       prompt.choices.erase(prompt.choices.begin());
     }
   }
   const std::vector<Prompt::Choice> whole = {
-      {'r', "[r]un again",
-       "discard the whole step's progress, and " +
-           (repeated.empty() ? "start it over" : "also repeat " + repeated) + settled},
-      {'d', "[d]one", "mark the whole step done, enter its result and continue"},
-      {'f', "[f]ailed", "mark the step failed; the recipe receives the error"},
-      {'x', "[x] leave", "decide later with runbook mark"}};
+      choice_of(PromptKey::rerun,
+                "discard the whole step's progress, and " +
+                    (repeated.empty() ? "start it over" : "also repeat " + repeated) + settled),
+      choice_of(PromptKey::mark_done, "mark the whole step done, enter its result and continue"),
+      choice_of(PromptKey::mark_failed, "mark the step failed; the recipe receives the error"),
+      choice_of(PromptKey::leave, "decide later with runbook mark, or start from an earlier step")};
   prompt.choices.insert(prompt.choices.end(), whole.begin(), whole.end());
   return prompt;
 }
@@ -228,7 +231,7 @@ Error input_needed(const RunState& state, const std::string& run, Timestamp now)
                     {"kind", kind_name(step.kind)},
                     {"flags", flags_for(step.path, found->second)}});
   }
-  const std::string resume = render_command({"resume", run}, kept_options(state, run));
+  const std::string resume = line_text(recorded_resume(state, run, {}));
   Error error(Code::input_needed, message,
               fmt::format("{0}{1}; or in one command: {1}{2}", hint, resume, flags),
               Json{{"questions", open}});

@@ -23,7 +23,7 @@ void reject_succeeded_step(const RunState& state, const std::string& run, const 
   if (step.state != State::ok || is_unresolved) {
     return;
   }
-  const std::string name = shown_step(state, step.path);
+  const std::string name = typed_step(state, step.path);
   const bool can_withdraw = step.marked && replayed_outer_step(state, step) == nullptr;
   throw advised_error(Code::record_protected,
                       fmt::format("\"{}\" {}. Nothing was changed", name,

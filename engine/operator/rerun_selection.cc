@@ -16,15 +16,19 @@ namespace runbook {
 namespace {
 
 /// Keeps the other finished steps by name, so that the run does not warn of them again.
-Suggestion answer_of_selection(const RunState& state, const std::string& run,
-                               const std::vector<CorrectionList::Entry>& entries,
-                               const std::vector<std::string>& selected) {
-  Suggestion answer = Suggestion{"resume", run}.with(options_to_rerun(state, selected));
+CommandLine answer_of_selection(const RunState& state, const std::string& run,
+                                const std::vector<CorrectionList::Entry>& entries,
+                                const std::vector<std::string>& selected) {
+  CommandLine answer{"resume", run, options_to_rerun(state, selected)};
   for (const CorrectionList::Entry& entry : entries) {
-    const StepState* step = state.find_step(entry.path);
-    if (step != nullptr && step->state == State::ok && !entry.is_outdated &&
-        std::ranges::count(selected, entry.path) == 0) {
-      answer = answer.with("--reuse", entry.path);
+    for (const std::string& path : entry.members) {
+      const StepState* step = state.find_step(path);
+      const CommandLine::Option reuse{"--reuse", path};
+      if (step != nullptr && step->state == State::ok && !entry.is_outdated &&
+          std::ranges::count(selected, path) == 0 &&
+          std::ranges::count(answer.options, reuse) == 0) {
+        answer.options.push_back(reuse);
+      }
     }
   }
   return answer;
@@ -61,8 +65,8 @@ std::vector<std::string> correction_prompt_lines(const RunState& state, std::siz
   return lines;
 }
 
-Task<std::vector<Suggestion::Option>> select_reruns(OperatorDialog& dialog, const RunState& state,
-                                                    std::string step, CancelPtr cancel) {
+Task<CommandLine::Options> select_reruns(OperatorDialog& dialog, const RunState& state,
+                                         std::string step, CancelPtr cancel) {
   const std::vector<CorrectionList::Entry> candidates = correction_list(state).entries;
   constexpr std::size_t kSelectionRows = 21;
   Prompt prompt;
@@ -73,15 +77,15 @@ Task<std::vector<Suggestion::Option>> select_reruns(OperatorDialog& dialog, cons
   for (;;) {
     const std::optional<std::string> typed = co_await dialog.prompt(prompt, cancel);
     if (!typed || typed->find_first_not_of(' ') == std::string::npos) {
-      co_return std::vector<Suggestion::Option>();
+      co_return CommandLine::Options();
     }
     std::vector<std::string> paths;
     for (const std::size_t position : selected_entries(*typed, candidates.size())) {
-      paths.push_back(candidates[position].path);
+      std::ranges::copy(candidates[position].members, std::back_inserter(paths));
     }
     if (!paths.empty()) {
-      const Suggestion answer = answer_of_selection(state, dialog.parts.run_id, candidates, paths);
-      dialog.reporter.notice(format_sentence("continuing as: {}", answer.line()));
+      const CommandLine answer = answer_of_selection(state, dialog.parts.run_id, candidates, paths);
+      dialog.reporter.notice(format_sentence("continuing as: {}", answer));
       co_return answer.options;
     }
     prompt.label = fmt::format("type numbers from 1 to {}", candidates.size());

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/advice/suggestion.h"
+#include "engine/base/advice.h"
 #include "engine/operator/operator_dialog.h"
 
 namespace runbook {
@@ -18,7 +18,7 @@ std::vector<std::size_t> selected_entries(std::string typed, std::size_t count);
 std::vector<std::string> correction_prompt_lines(const RunState& state, std::size_t rows);
 /// Returns the options of a resume; none if the question is left open. Throws as
 /// OperatorDialog::prompt(). REQUIRES: a Turn lives.
-Task<std::vector<Suggestion::Option>> select_reruns(OperatorDialog& dialog, const RunState& state,
-                                                    std::string step, CancelPtr cancel);
+Task<CommandLine::Options> select_reruns(OperatorDialog& dialog, const RunState& state,
+                                         std::string step, CancelPtr cancel);
 
 }  // namespace runbook

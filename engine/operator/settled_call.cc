@@ -82,7 +82,7 @@ Sentence consequence_of(const std::string& run, const CallState& call, const Cal
              : text;
 }
 
-[[noreturn]] void refuse_settling(const StepState& step, Advice hint) {
+[[noreturn]] void refuse_settling(const StepState& step, Decision hint) {
   throw advised_error(Code::nothing_asked,
                       fmt::format("{} has no interrupted call or failed command: its state is {}",
                                   step.path, state_name(step.state)),
@@ -201,7 +201,7 @@ SettledCall settle_call(const RunState& state, const std::string& run, const Ste
   if (word.done || !(step.marked || step.state == State::skipped)) {
     refuse_settling(
         step, has_result(step.state)
-                  ? Advice()
+                  ? Decision()
                   : format_advice("to run the rest of the step, use: {}", CommandLine{"resume"}));
   }
   const StepState* outer = replayed_outer_step(state, step);

@@ -117,7 +117,7 @@ class Steering {
                       question.answer->actor, format_timestamp(question.answered_time)),
           question.answer->verdict == "denied"
               ? format_advice("to reopen the question, run: {}", CommandLine{"resume", said_.run})
-              : Advice{});
+              : Decision{});
     }
     if (!question.is_open(now_)) {
       throw advised_error(

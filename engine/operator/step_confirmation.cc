@@ -111,7 +111,7 @@ Task<void> StepConfirmation::ask(Prompt shown, bool is_call, CancelPtr cancel) {
       }
       continue;
     }
-    if (!key || key == "q") {
+    if (!key || is_key(key, PromptKey::quit)) {
       co_await quit();
       throw Cancelled(CancelReason::stop);
     }
@@ -123,19 +123,20 @@ Task<void> StepConfirmation::ask(Prompt shown, bool is_call, CancelPtr cancel) {
 
 /// Applies an answer. Returns false if the question must be asked again.
 bool StepConfirmation::take(const std::string& key, const std::string& step) {
-  if (key == "s") {
+  if (is_key(key, PromptKey::skip)) {
     Instruction said = dialog_.instruction(Instruction::Kind::skip, step);
     said.reason = "skipped at the terminal (--step)";
     return dialog_.try_take(said);
   }
-  if (key == "t") {
+  if (is_key(key, PromptKey::this_step)) {
     unasked_.insert(step);
-  } else if (key == "o") {
+  } else if (is_key(key, PromptKey::only_steps)) {
     asks_before_calls_ = false;
-  } else if (key == "!") {
+  } else if (is_key(key, PromptKey::all)) {
     is_asking_ = false;
   }
-  return key == "y" || key == "t" || key == "o" || key == "!";
+  return is_key(key, PromptKey::yes) || is_key(key, PromptKey::this_step) ||
+         is_key(key, PromptKey::only_steps) || is_key(key, PromptKey::all);
 }
 
 /// Stops the session after the once calls of concurrent steps have ended, because interrupting

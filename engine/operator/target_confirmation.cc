@@ -149,9 +149,10 @@ Task<void> TargetConfirmation::prompt_once(const Scope& scope, SessionStop refus
     const OperatorDialog::Turn turn(dialog_, "", scope.cancel);
     Prompt prompt;
     prompt.lines = std::move(lines);
-    prompt.choices = {{'y', "[y]es", "continue anyway"}, {'n', "[n]o", "stop before acting on it"}};
+    prompt.choices = {choice_of(PromptKey::yes, "continue anyway"),
+                      choice_of(PromptKey::no, "stop before acting on it")};
     const std::optional<std::string> key = co_await dialog_.prompt(prompt, turn.node());
-    if (key == "y") {
+    if (is_key(key, PromptKey::yes)) {
       reported_.insert(refusal.error.message);
     } else {
       refusal_ = std::move(refusal);

@@ -48,7 +48,7 @@ void check_exceptions(const std::vector<const StepState*>& steps,
                               const std::optional<Error>& failure) {
   std::string message = fmt::format("nothing was undone: the undo function of {} was not found",
                                     fmt::join(missing, ", "));
-  std::vector<Advice::Answer> answers;
+  std::vector<Answer> answers;
   if (failure && failure->path.empty() && !options.accept_changes) {
     message += ", because the stored recipe fails: " + failure->message;
     answers.push_back(current_recipe_answer(options));

@@ -10,12 +10,12 @@ namespace runbook {
 namespace {
 
 /// Returns what a key says of the step; nullopt if the question is left.
-std::optional<Instruction::Kind> meaning_of(std::string_view key) {
-  return key == "y"   ? std::optional(Instruction::Kind::call_done)
-         : key == "n" ? std::optional(Instruction::Kind::not_done)
-         : key == "d" ? std::optional(Instruction::Kind::mark_done)
-         : key == "f" ? std::optional(Instruction::Kind::mark_failed)
-                      : std::nullopt;
+std::optional<Instruction::Kind> meaning_of(const std::optional<std::string>& key) {
+  return is_key(key, PromptKey::yes)           ? std::optional(Instruction::Kind::call_done)
+         : is_key(key, PromptKey::no)          ? std::optional(Instruction::Kind::not_done)
+         : is_key(key, PromptKey::mark_done)   ? std::optional(Instruction::Kind::mark_done)
+         : is_key(key, PromptKey::mark_failed) ? std::optional(Instruction::Kind::mark_failed)
+                                               : std::nullopt;
 }
 
 /// Returns the result that the next lines of the recipe read; nullopt if the question is left.
@@ -44,17 +44,17 @@ Task<std::optional<Json>> ask_result(OperatorDialog& dialog, std::string step, b
 }
 
 /// Asks until something can be done. Throws Cancelled.
-Task<Decision> ask_decision(OperatorDialog& dialog, const Error& unknown, CancelPtr cancel) {
+Task<OutcomeVerdict> ask_decision(OperatorDialog& dialog, const Error& unknown, CancelPtr cancel) {
   const RunState& state = dialog.parts.journal.state();
   for (;;) {
     Prompt shown = unknown_prompt(*state.find_step(unknown.path), state, unknown.message);
     const std::optional<std::string> key = co_await dialog.prompt(std::move(shown), cancel);
-    if (key == "r") {
-      co_return Decision::rerun;
+    if (is_key(key, PromptKey::rerun)) {
+      co_return OutcomeVerdict::rerun;
     }
-    const std::optional<Instruction::Kind> kind = meaning_of(key.value_or(""));
+    const std::optional<Instruction::Kind> kind = meaning_of(key);
     if (!kind) {
-      co_return Decision::none;
+      co_return OutcomeVerdict::none;
     }
     Instruction said = dialog.instruction(*kind, unknown.path);
     said.reason = "decided at the terminal: " + unknown.message;
@@ -67,18 +67,18 @@ Task<Decision> ask_decision(OperatorDialog& dialog, const Error& unknown, Cancel
       said.result = std::move(*result);
     }
     if (dialog.try_take(said)) {
-      co_return Decision::settled;
+      co_return OutcomeVerdict::settled;
     }
   }
 }
 
 }  // namespace
 
-Task<Decision> decide_unknown(OperatorDialog& dialog, Error unknown) {
+Task<OutcomeVerdict> decide_unknown(OperatorDialog& dialog, Error unknown) {
   const Session& session = dialog.parts.session;
   if (!dialog.reporter.observer.can_ask() || session.is_stopping() ||
       session.state().find_step(unknown.path) == nullptr) {
-    co_return Decision::none;
+    co_return OutcomeVerdict::none;
   }
   co_await dialog.parts.journal.durable();
   const OperatorDialog::Turn turn(dialog, unknown.path, session.root.cancel);
@@ -86,10 +86,10 @@ Task<Decision> decide_unknown(OperatorDialog& dialog, Error unknown) {
     co_return co_await ask_decision(dialog, unknown, turn.node());
   } catch (const Cancelled&) {
     if (session.is_stopping()) {
-      co_return Decision::none;
+      co_return OutcomeVerdict::none;
     }
   }
-  co_return Decision::settled;  // somebody decided elsewhere
+  co_return OutcomeVerdict::settled;  // somebody decided elsewhere
 }
 
 }  // namespace runbook

@@ -6,13 +6,13 @@
 
 namespace runbook {
 
-enum class Decision {
+enum class OutcomeVerdict {
   none,     ///< nobody is there, or the question was left
   settled,  ///< what happened is recorded, by this person or one elsewhere
   rerun     ///< the whole step is to be done again
 };
 
 /// Asks what became of the step at unknown.path. REQUIRES: dialog.end_recipe() was called.
-Task<Decision> decide_unknown(OperatorDialog& dialog, Error unknown);
+Task<OutcomeVerdict> decide_unknown(OperatorDialog& dialog, Error unknown);
 
 }  // namespace runbook

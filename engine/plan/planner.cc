@@ -300,7 +300,7 @@ Plan make_plan(PlanRequest request) {
   }
   // Without --from, a text's `runbook resume` is shown as "repeat the command".
   if (plan.failure && plan.failure->error &&
-      (!options.from.empty() || current_advice(*plan.failure->error) != nullptr)) {
+      (!options.from.empty() || current_decision(*plan.failure->error) != nullptr)) {
     complete_rejection(*plan.failure->error, options);
   }
   add_entries_and_mask(dry_run, *observer.redactor, plan);

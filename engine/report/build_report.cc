@@ -12,8 +12,8 @@
 #include <utility>
 #include <vector>
 
+#include "engine/advice/decision.h"
 #include "engine/advice/next_commands.h"
-#include "engine/advice/offered_commands.h"
 #include "engine/advice/run_warnings.h"
 #include "engine/base/ci_job.h"
 #include "engine/base/numbers/hash.h"
@@ -136,7 +136,7 @@ void add_result(ReportModel& report, const ReportSource& source, const RunFacts&
   for (const auto& [name, value] : rows) {
     report.facts.emplace_back(name, source.text.line(value));
   }
-  set_next_commands(report, steps_for_operator(state, facts), facts, source.text);
+  set_next_commands(report, status_decision(state, facts), facts, source.text);
   report.provenance = source.text.line(
       fmt::format("Generated {}. Times are in {}. Journal: {}, head {}.", date_and_time(facts.now),
                   time_zone_text(facts.now), report_count(facts.row.head, "event"),
@@ -250,13 +250,15 @@ ReportModel build_report(Store& store, const RunState& state, const RunFacts& fa
   return report;
 }
 
-void set_next_commands(ReportModel& report, const Suggestions& steps, const RunFacts& facts,
+void set_next_commands(ReportModel& report, const Decision& decision, const RunFacts& facts,
                        const ReportText& text) {
-  report.next_note = must_choose(steps) ? kMustChoose : "";
+  report.next_note = decision.is_choice ? kMustChoose : "";
   report.next.clear();
-  for (const Suggestion& step : printed_steps(steps)) {
-    report.next.emplace_back(text.line(facts.state_option.render(step), 4000),
-                             text.line(step.shown_meaning(), 2000));
+  for (const Answer& answer : decision.answers) {
+    if (answer.command && !answer.is_minor) {
+      report.next.emplace_back(text.line(facts.state_option.line(*answer.command), 4000),
+                               text.line(answer.meaning, 2000));
+    }
   }
 }
 

@@ -21,7 +21,7 @@ struct ReportOptions {
 /// Returns the model without steps and attachments.
 ReportModel report_overview(const ReportSource& source, const RunFacts& facts);
 
-void set_next_commands(ReportModel& report, const Suggestions& steps, const RunFacts& facts,
+void set_next_commands(ReportModel& report, const Decision& decision, const RunFacts& facts,
                        const ReportText& text);
 
 /// Throws as read_run_state() does. Logs that are missing or unreadable are left out.

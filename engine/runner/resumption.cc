@@ -10,7 +10,6 @@
 
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
-#include "engine/journal/damaged_run.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/open_call.h"
 #include "engine/lua/calls/last_effect.h"
@@ -96,11 +95,6 @@ Task<void> check_finished_work(PreparedRun& run) {
 
 constexpr Sequence kLongestRun = 5'000;
 
-bool is_done(const RunState& state, const std::string& path) {
-  const StepState* step = state.find_step(path);
-  return step != nullptr && has_result(step->state);
-}
-
 /// Returns the paths, with the items of each `each` and `parallel` as one: "fund the team (11 of
 /// 12)". `lists`: how many items each of them has now. Only some of the items have been asked for
 /// when this is told: the record has the others.
@@ -148,37 +142,6 @@ std::uint32_t next_attempt(const RunState& state, const std::string& step) {
   return known == nullptr || known->kind == Kind::gate ? 0 : known->attempts + 1;
 }
 
-/// Returns the steps that came after `next` in that run and have no result here.
-std::vector<std::string> expected_steps(const RunState& finished, const RunState& state,
-                                        const std::string& next) {
-  std::vector<std::string> expected;
-  const StepState* last = finished.find_step(next);
-  if (last == nullptr) {
-    return expected;
-  }
-  for (std::size_t i = last->index + 1; i < finished.steps.size(); ++i) {
-    const StepState& step = finished.steps[i];
-    if (step.kind != Kind::item && !is_under(step.path, "on_fail") && !is_done(state, step.path)) {
-      expected.push_back(step.path);
-    }
-  }
-  return expected;
-}
-
-/// Returns the steps that followed in the last finished run of the recipe.
-Task<std::vector<std::string>> find_expected(EngineParts& parts, std::string next) {
-  const RunState& state = parts.journal.state();
-  std::optional<RunState> finished;
-  std::function<void(Store&)> look = [&finished, recipe = state.created.recipe](Store& store) {
-    // On the journal's thread: nothing of this run is used.
-    if (const std::optional<RunRow> row = last_successful_run(store, recipe)) {
-      finished = read_intact_run_state(store, row->id);
-    }
-  };
-  co_await parts.journal.on_store(std::move(look));
-  co_return finished ? expected_steps(*finished, state, next) : std::vector<std::string>();
-}
-
 }  // namespace
 
 Task<void> check_targets(PreparedRun& run) {
@@ -209,7 +172,7 @@ Task<void> look_before_acting(PreparedRun& run, RunReporter& reporter) {
   co_await check_finished_work(run);
   co_await parts.journal.durable();  // what is shown is durable first
   const ReplayedSteps& replayed = parts.session.replayed;
-  std::vector<std::string> expected = co_await find_expected(parts, replayed.next);
+
   const RunState& state = parts.journal.state();
   const NextSession next = next_session(state);
   // Nested steps come first, because a long list is cut. The others are those that the recipe,
@@ -218,9 +181,8 @@ Task<void> look_before_acting(PreparedRun& run, RunReporter& reporter) {
   std::ranges::move(kept_names(state, replayed.kept, replayed.lists), std::back_inserter(kept));
   const std::string step = next.innermost(replayed.next);
   // A failed command may have been corrected since, so only its recorded progress is worth a note.
-  reporter.observer.resume({std::move(kept), run.changed_files, step, std::move(expected),
-                            open_call_texts(state), next.definite_notes,
-                            next_attempt(state, step)});
+  reporter.observer.resume({std::move(kept), run.changed_files, step, open_call_texts(state),
+                            next.definite_notes, next_attempt(state, step)});
 }
 
 // Once a `finally` began to tear down, nothing need be there. What is wrong outside is no failure

@@ -88,7 +88,7 @@ void tell_inputs(const PreparedRun& run, RunReporter& reporter) {
         "the completed steps ran without the new parameter {}. To run them again: {}",
         fmt::format("{}", fmt::join(run.inputs.late, ", ")),
         command_with_repeats(run.parts.journal.state(),
-                             Suggestion{"rewind", run.opened.id}.with("--to", done->path))));
+                             CommandLine{"rewind", run.opened.id, {{"--to", done->path}}})));
   }
 }
 
@@ -101,8 +101,8 @@ void print_differences(const std::vector<ContextDifference>& differences, const 
         if (!difference.is_set) {  // that is how a run continues past its step
           continue;
         }
-        difference.before = shown_step(state, difference.before);
-        difference.after = shown_step(state, difference.after);
+        difference.before = typed_step(state, difference.before);
+        difference.after = typed_step(state, difference.after);
       }
       reporter.notice(difference.sentence());
     } else {
@@ -119,7 +119,7 @@ void inherit_until(const RunState& state, RunOptions& options, RunReporter& repo
   options.until = pending_until(state);
   if (is_first && !options.until.empty()) {
     reporter.notice(fmt::format("the run still stops after {}; to lift that, pass --until {}",
-                                shown_step(state, options.until), kWholeRecipe));
+                                typed_step(state, options.until), kWholeRecipe));
   }
 }
 

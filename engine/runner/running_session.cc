@@ -332,11 +332,11 @@ Task<void> RunningSession::decide() {
   if (report.phase != RunPhase::unknown || options_.purpose != Purpose::run || !report.error) {
     co_return;
   }
-  const Decision decision = co_await decide_unknown(*dialog_, *report.error);
-  if (decision != Decision::none) {
+  const OutcomeVerdict decision = co_await decide_unknown(*dialog_, *report.error);
+  if (decision != OutcomeVerdict::none) {
     result_.next = SessionResult::Next::go_on;
   }
-  if (decision == Decision::rerun) {
+  if (decision == OutcomeVerdict::rerun) {
     result_.rerun = {report.error->path};
   }
 }

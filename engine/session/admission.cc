@@ -145,7 +145,7 @@ class RivalSearch {
       found.payments = open_payments_text(state);
       found.way_on = is_being_undone(state) ? "undo" : "resume";
       found.next_command =
-          with_kept_options({found.way_on, other.id}, kept_options(state, other.id)).line();
+          with_kept_options({found.way_on, other.id}, kept_options(state, other.id));
       found.repeats = new_run_repeats(state, "a new run may repeat ");
       found.lost = find_lost_events(store_, other.id);
       found.environment = run_environment(state);

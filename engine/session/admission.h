@@ -21,7 +21,7 @@ struct RunState;
 
 /// The commands that start a run which another one has blocked.
 struct NewRunCommands {
-  std::optional<Advice::Line> start{};
+  std::optional<CommandLine> start{};
   std::optional<CommandLine> restart{};
 };
 /// Returns those that start it beside the other run, with --fresh.

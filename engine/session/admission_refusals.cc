@@ -38,26 +38,24 @@ std::optional<Error> unknown_or_waiting_error(const RunState& state, const std::
         Code::outcome_unknown,
         fmt::format("run {} was interrupted, and the outcome of this operation is unknown: {}", run,
                     what),
-        {{"to see the details, run", {CommandLine{"status", run}}},
-         {"to check the outcome and continue, run", {continuation(state, run).line()}},
+        {{"to see the details", {CommandLine{"status", run}}},
+         {"to check the outcome and continue", {continuation(state, run)}},
          {"to handle unknown outcomes automatically in later runs, set the step option "
           "on_unknown = \"fail\" or \"rerun\" (the option does not apply to payments)"}},
         Json{{"run", run}});
   }
   if (const auto waits = suspended_waits(state); !waits.empty() && phase != RunPhase::failed) {
-    return answered_error(
-        Code::run_suspended, fmt::format("run {} is waiting: {}", run, waits_summary(waits)),
-        {{"to check again, run", {continuation(state, run).line()}}}, Json{{"run", run}});
+    return answered_error(Code::run_suspended,
+                          fmt::format("run {} is waiting: {}", run, waits_summary(waits)),
+                          {{"to check again", {continuation(state, run)}}}, Json{{"run", run}});
   }
   if (phase == RunPhase::waiting) {
     return answered_error(
         Code::input_needed, fmt::format("run {} is waiting for operator input", run),
-        {{"to see the pending question, run", {CommandLine{"status", run}}}}, Json{{"run", run}});
+        {{"to see the pending question", {CommandLine{"status", run}}}}, Json{{"run", run}});
   }
   return std::nullopt;
 }
-
-constexpr std::size_t kRivalColumn = 18;
 
 Error submitted_run_error(const RunRow& run, const std::string& lock, const Json& detail) {
   return advised_error(
@@ -66,16 +64,15 @@ Error submitted_run_error(const RunRow& run, const std::string& lock, const Json
           "run {} {}, and is waiting for its job on a cluster", run_with_starter(run),
           lock.empty() ? "of this recipe is unfinished" : "holds the lock \"" + lock + "\""),
       {.answers = {{"check the job", {CommandLine{"status", run.id}}},
-                   {"or cancel it", {CommandLine{"cancel", run.id}}}},
-       .column = kRivalColumn},
+                   {"or cancel it", {CommandLine{"cancel", run.id}}}}},
       detail);
 }
 
-Advice::Answer answer_to_follow(const std::string& run) {
+Answer answer_to_follow(const std::string& run) {
   return {"follow it", {CommandLine{"logs", run, {{"-f"}}}}};
 }
 
-void add_start_answer(Advice& advice, const char* meaning, const NewRunCommands& commands) {
+void add_start_answer(Decision& advice, const char* meaning, const NewRunCommands& commands) {
   if (commands.start) {
     advice.answers.push_back({meaning, {*commands.start}});
   }
@@ -84,10 +81,9 @@ void add_start_answer(Advice& advice, const char* meaning, const NewRunCommands&
 constexpr const char* kStartAnother = "or keep it and start another";
 
 /// Returns the answers for a rival that no process executes.
-Advice idle_rival_advice(const Rival& rival, const NewRunCommands& commands) {
+Decision idle_rival_advice(const Rival& rival, const NewRunCommands& commands) {
   const CommandLine cancel{"cancel", rival.run.id};
-  Advice advice{.answers = {{"continue it", {rival.next_command}}, {"or cancel it", {cancel}}},
-                .column = kRivalColumn};
+  Decision advice{.answers = {{"continue it", {rival.next_command}}, {"or cancel it", {cancel}}}};
   if (current_ci_job() &&
       rival.payments.empty()) {  // a resume would deploy the earlier job's commit
     advice.answers = {{"cancel it", {cancel}}, {"or continue it", {rival.next_command}}};
@@ -139,7 +135,7 @@ Error Rival::refusal(const NewRunCommands& commands) const {
                           {answer_to_follow(run.id)}, detail);
   }
   if (driver.pid != 0) {
-    Advice advice{.answers = {answer_to_follow(run.id)}, .column = kRivalColumn};
+    Decision advice{.answers = {answer_to_follow(run.id)}};
     add_start_answer(advice, kStartAnother, commands);
     return advised_error(Code::unfinished_run,
                          fmt::format("run {} of this recipe is already running ({})",
@@ -170,7 +166,7 @@ Error Rival::refusal_with_lock(const Invocation& invocation) const {
   const Error of_holder = holder.refusal(commands);
   Error error = refusal(commands);
   error.hint = of_holder.hint;
-  error.advice = of_holder.advice;
+  error.decision = of_holder.decision;
   return error;
 }
 
@@ -223,7 +219,7 @@ std::optional<Error> refusal_to_end(const RunState& state, const std::string& ru
     return answered_error(Code::replay_conflict,
                           fmt::format("run {} needs a decision about step \"{}\": {}", run,
                                       conflicts.front().step, conflicts.front().text),
-                          {{"to list the answers, run", {CommandLine{"status", run}}},
+                          {{"to list the answers", {CommandLine{"status", run}}},
                            {"to cancel the run instead", {CommandLine{"cancel", run}}}},
                           Json{{"run", run}});
   }
@@ -238,8 +234,7 @@ std::optional<Error> refusal_to_restart(const RunState& state, const std::string
   }
   if (is_being_undone(state)) {
     return answered_error(Code::undo_begun, fmt::format("run {} is being undone", run),
-                          {{"continue the undo", {continuation(state, run).line()}}},
-                          Json{{"run", run}});
+                          {{"continue the undo", {continuation(state, run)}}}, Json{{"run", run}});
   }
   // A replay conflict also has the phase `unknown`, but a restart answers it.
   const RunPhase phase = phase_now(state, false);

@@ -33,20 +33,21 @@ Json restart_values(Json recorded, const Inputs& inputs, bool is_job) {
   return recorded;
 }
 
-/// A dry run only plans the new run, and so cancels nothing.
-Advice::Answer start_over_answer(const Invocation& start, bool can_restart) {
-  Advice::Answer answer{.meaning = "Start over", .layout = Advice::Layout::below};
+/// The last answer starts the new run. A dry run only plans that, and so cancels nothing.
+std::vector<Answer> with_start_over(std::vector<Answer> answers, const Invocation& start,
+                                    bool can_restart) {
   if (const std::optional<CommandLine> restart = restart_command(start); restart && can_restart) {
-    answer.commands = {*restart};
-    return answer;
+    answers.push_back({"Start over", restart});
+    return answers;
   }
-  if (!start.has("--dry-run")) {
-    answer.commands = {CommandLine{"cancel", start.run}};
+  const bool cancels = !start.has("--dry-run");
+  if (cancels) {
+    answers.push_back({"Or cancel the run", CommandLine{"cancel", start.run}});
   }
   // The --once-for value of a cancelled run can be reused only with --fresh.
-  answer.commands.emplace_back(start.has("--once-for") ? fresh_start_command(start)
-                                                       : start_command(start));
-  return answer;
+  answers.push_back({cancels ? "Then start over" : "Start over",
+                     start.has("--once-for") ? fresh_start_command(start) : start_command(start)});
+  return answers;
 }
 
 /// Only a person can tell a key that was rotated from one that is mistyped or of another account.
@@ -57,9 +58,8 @@ Advice::Answer start_over_answer(const Invocation& start, bool can_restart) {
     allowed.push_back(option_with_value("--may-change", name));
   }
   const Invocation accepting = invocation_of(options, options.run).with(allowed);
-  std::vector<Advice::Answer> answers{
-      {"if it was rotated or corrected, continue with the new value",
-       {repeated_command(accepting)}}};
+  std::vector<Answer> answers{{"if it was rotated or corrected, continue with the new value",
+                               {repeated_command(accepting)}}};
   if (options.purpose == Purpose::run && options.rerun.empty() && options.from.empty()) {
     answers.push_back({"to also repeat a step with its side effects, name that step",
                        {repeated_command(accepting, {{"--rerun STEP"}})}});
@@ -180,8 +180,8 @@ void reject_changed_values(const Header& header, const RunOptions& options,
   }
   throw answered_error(
       Code::parameters_changed, fmt::format("{}", fmt::join(sentences, "; ")),
-      {{"Keep the old value", {keeping_command(options, to_keep)}, Advice::Layout::below},
-       start_over_answer(start, can_restart)},
+      with_start_over({Answer{"Keep the old value", keeping_command(options, to_keep)}}, start,
+                      can_restart),
       std::move(detail));
 }
 

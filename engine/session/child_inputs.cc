@@ -322,12 +322,8 @@ class ChildInputs {
                                mask_url_passwords(value).dump());
       }
       const std::string& run = parts_.run_id;
-      constexpr std::size_t kCommandColumn = 32;
       Json detail{{"parameters", Json::array({full_name(name)})}};
-      Advice::Answer keep{"restore the old value, then",
-                          {CommandLine{"resume", run}},
-                          Advice::Layout::beside,
-                          Advice::Ending::colon};
+      Answer keep{"restore the old value, then continue", {CommandLine{"resume", run}}};
       if (!is_passed(parameter) && !was_passed(parameter)) {
         detail["is_untyped"] = true;
         keep = {"keep the old value",
@@ -343,8 +339,7 @@ class ChildInputs {
                                          run,
                                          {option_with_value("--may-change", full_name(name))}}}},
                            {"or run the whole recipe again",
-                            {CommandLine{"resume", run, {{"--rerun", call_.recipe.path}}}}}},
-               .column = kCommandColumn},
+                            {CommandLine{"resume", run, {{"--rerun", call_.recipe.path}}}}}}},
               detail));
     }
   }

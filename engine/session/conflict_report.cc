@@ -9,12 +9,8 @@
 #include <system_error>
 #include <utility>
 
-#include "engine/advice/conflict_answers.h"
-#include "engine/advice/correction_answers.h"
-#include "engine/advice/input_answers.h"
+#include "engine/advice/decision.h"
 #include "engine/advice/invocation.h"
-#include "engine/advice/offered_commands.h"
-#include "engine/advice/repetition_risks.h"
 #include "engine/base/advice_text.h"
 #include "engine/base/fs/file.h"
 #include "engine/base/path.h"
@@ -48,14 +44,6 @@ std::vector<std::string> unused_answers(std::vector<std::string> names, const Ru
     });
   });
   return names;
-}
-
-Advice advice_of_answers(const Suggestions& answers, Advice::Layout layout) {
-  Advice advice;
-  for (const Suggestion& answer : answers) {
-    advice.answers.push_back({answer.shown_meaning(), {answer.line()}, layout});
-  }
-  return advice;
 }
 
 OpenConflict with_private_fields(const Redactor& redactor, const ReplayConflict& conflict) {
@@ -101,26 +89,13 @@ std::vector<OpenConflict> complete_conflict_report(const EngineParts& parts,
     error.message = conflicts.front().shown_text() + indented_details(conflicts.front().details);
     error.hint = first.row().prevention;
     if (!options.run.empty()) {
-      const Invocation typed = invocation_of(options, parts.run_id);
-      const CommandLine repeated = repeated_command(typed);
-      const Suggestion plan{
-          .command = repeated.command, .run = repeated.run, .options = repeated.options};
-      Suggestions answers =
-          with_change_applied_first(state, answer_commands(state, {first}, plan, plan));
-      for (Suggestion& answer : answers) {
-        if (answer.command == "rewind") {
-          const CommandLine preview = complete(answer.line(), typed, CommandUse::repeat);
-          answer.command = preview.command;
-          answer.options = preview.options;
-        }
-      }
-      set_advice(error, advice_of_answers(answers, Advice::Layout::listed));
+      set_decision(error, decision_in_plan(state, first, invocation_of(options, parts.run_id)));
     }
     return conflicts;
   }
-  const Suggestion resume{options.purpose == Purpose::undo ? "undo" : "resume", parts.run_id};
+  const CommandLine resume{options.purpose == Purpose::undo ? "undo" : "resume", parts.run_id};
   const auto remaining = [&resume](const Invocation& invocation) {
-    return complete(resume.line(), invocation, CommandUse::after_session).options;
+    return complete(resume, invocation, CommandUse::after_session).options;
   };
   const Invocation next = invocation_of(options_after_question(options, state), parts.run_id);
   const CommandLine::Options flags = remaining(next);
@@ -130,9 +105,8 @@ std::vector<OpenConflict> complete_conflict_report(const EngineParts& parts,
   if (first.row().is_about_finished_work) {
     error.detail["rerun_flags"] = options_text(rerun_flags);
   }
-  const Suggestions answers = unattended_steps(
-      state, answer_commands(state, {first}, resume.with(flags), resume.with(rerun_flags)));
-  set_advice(error, advice_of_answers(answers, Advice::Layout::commented));
+  set_decision(
+      error, decision_at_conflict(state, first, {resume.command, resume.run, flags}, rerun_flags));
   return conflicts;
 }
 

@@ -56,14 +56,12 @@ void check_limit_unchanged(const RunOptions& options, const RunState& state) {
   }
   const std::string before =
       recorded.empty() ? "without --limit" : "with --limit " + shell_word(recorded);
-  constexpr std::size_t kCommandColumn = 31;
   throw advised_error(Code::parameters_changed,
                       fmt::format("the run was started {}, and cannot continue with --limit {}",
                                   before, shell_word(options.limit)),
                       {.answers = {{"continue it as it was started",
                                     {plain_resume(invocation_of(options, options.run))}},
-                                   {"or cancel the run", {CommandLine{"cancel", options.run}}}},
-                       .column = kCommandColumn});
+                                   {"or cancel the run", {CommandLine{"cancel", options.run}}}}});
 }
 
 void record_retries(Journal& journal) {
@@ -85,13 +83,11 @@ void check_items_done(const EngineParts& parts) {
   const std::string& run = parts.run_id;
   if (const std::string limit = recorded_limit(state);
       !limit.empty() && !has_limit_matched(state)) {
-    constexpr std::size_t kPatternColumn = 21;
     throw advised_error(
         Code::limit_unmatched,
         fmt::format("--limit {} matched no item of any loop", shell_word(limit)),
         {.answers = {{"correct the pattern", {CommandLine{"resume", run, {{"--limit PATTERN"}}}}},
-                     {"or cancel the run", {CommandLine{"cancel", run}}}},
-         .column = kPatternColumn});
+                     {"or cancel the run", {CommandLine{"cancel", run}}}}});
   }
   std::vector<Error> failures;
   for (const StepState* item : tolerated_items(state)) {
@@ -106,13 +102,11 @@ void check_items_done(const EngineParts& parts) {
                      fmt::format("{} {} failed; all other steps are done:", failures.size(),
                                  failures.size() == 1 ? "item" : "items"),
                      failures);
-  constexpr std::size_t kRetryColumn = 24;
-  set_advice(
+  set_decision(
       error,
       {.answers = {{"retry the failed items", {CommandLine{"resume", run, {{"--retry-failed"}}}}},
                    {"or give one up",
-                    {CommandLine{"skip", run, {{"--reason TEXT"}}, failures.front().path}}}},
-       .column = kRetryColumn});
+                    {CommandLine{"skip", run, {{"--reason TEXT"}}, failures.front().path}}}}});
   throw error;
 }
 

@@ -7,6 +7,7 @@
 #include "engine/advice/kept_steps.h"
 #include "engine/advice/repeated_steps.h"
 #include "engine/advice/repeating_commands.h"
+#include "engine/advice/suggested_commands.h"
 #include "engine/base/advice_text.h"
 #include "engine/base/path.h"
 #include "engine/journal/records/edited_values.h"
@@ -34,8 +35,12 @@ std::vector<std::string> done_before(const RunState& state, const StepState& aga
 /// A run that is over is not rewound.
 CommandLine command_for(const RunState& state, const std::string& run, const std::string& step,
                         const std::vector<std::string>& behind, bool is_over) {
-  return command_with_repeats(state, is_over ? rerun_suggestion(state, run, behind, {})
-                                             : Suggestion{"resume", run}.with("--from", step));
+  CommandLine command =
+      is_over ? continuation(state, run) : CommandLine{"resume", run, {{"--from", step}}};
+  for (std::size_t i = 0; is_over && i < behind.size(); ++i) {
+    command.options.push_back({"--rerun", behind[i]});
+  }
+  return command_with_repeats(state, std::move(command));
 }
 
 }  // namespace

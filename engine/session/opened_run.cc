@@ -182,7 +182,7 @@ Error refusal_of_start(const RunContext& context, const RunOptions& options, con
     return error;
   }
   if (!is_locked && !rival.run.lock.empty() && rival.payments.empty()) {
-    set_advice(
+    set_decision(
         error,
         {.answers = {{"it has another lock, so start beside it", {fresh_start_command(invocation)}},
                      {"or look at it first", {CommandLine{"status", rival.run.id}}}}});

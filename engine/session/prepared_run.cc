@@ -175,7 +175,7 @@ Inputs PreparedRun::read_inputs() {
 /// Returns false if `error` is about something else; it then says what a cancel can do.
 bool PreparedRun::allow_corrections(Error& error) {
   if (options_.purpose == Purpose::cancel && error.code == Code::parameters_invalid) {
-    set_advice(
+    set_decision(
         error,
         format_advice(
             "provide the parameters, which are needed to {}, or cancel without doing so:\n{}",
@@ -202,7 +202,7 @@ bool PreparedRun::allow_corrections(Error& error) {
   explain_changed_secrets(*this, options_, error);
   for (const std::string& name : names) {
     if (const std::string text = rotated_results_text(parts.session, name); !text.empty()) {
-      add_answer(error, {.meaning = text, .ending = Advice::Ending::none});
+      add_answer(error, {.meaning = text.ends_with('.') ? text.substr(0, text.size() - 1) : text});
     }
   }
   return false;

@@ -38,15 +38,17 @@ struct TypedOptions {
 /// Returns whether the error is answered by `mark` or `skip`, which know nothing of the options of
 /// the rejected command.
 bool needs_decision_first(const Error& error) {
-  const auto is_decision = [](const auto& part) {
-    const auto* command = std::get_if<CommandLine>(&part);
+  const auto is_decision = [](const CommandLine* command) {
     return command != nullptr && (command->command == "mark" || command->command == "skip");
   };
-  const Advice* advice = current_advice(error);
-  return advice != nullptr &&
-         (std::ranges::any_of(advice->text.parts, is_decision) ||
-          std::ranges::any_of(advice->answers, [&](const Advice::Answer& answer) {
-            return std::ranges::any_of(answer.commands, is_decision);
+  const Decision* decision = current_decision(error);
+  return decision != nullptr &&
+         (std::ranges::any_of(decision->text.parts,
+                              [&](const Sentence::Part& part) {
+                                return is_decision(std::get_if<CommandLine>(&part));
+                              }) ||
+          std::ranges::any_of(decision->answers, [&](const Answer& answer) {
+            return answer.command && is_decision(&*answer.command);
           }));
 }
 

@@ -34,7 +34,7 @@ class RewindCheckObserver final : public RunObserver {
 void reject_open_call_in_rewind(const RunState& state, const Repetitions& calls,
                                 const std::string& run) {
   if (const CallState* call = call_blocking_rewind(calls)) {
-    const std::string step = shown_step(state, call->step);
+    const std::string step = typed_step(state, call->step);
     const std::string message = fmt::format(
         "the outcome of {} in {} (attempt {}) is unknown, and rewinding would repeat the call",
         call->primitive, step, call->attempt);
@@ -42,11 +42,11 @@ void reject_open_call_in_rewind(const RunState& state, const Repetitions& calls,
       throw answered_error(Code::outcome_unknown, message,
                            {{"determine the outcome first", {CommandLine{"resume", run}}}});
     }
-    throw answered_error(
-        Code::outcome_unknown, message,
-        {{.commands = {CommandLine{"mark", run, {{"--reason '...'"}}, step, {"call-done"}}}},
-         {.meaning = "(if the call did not take effect, replace call-done with not-done)",
-          .layout = Advice::Layout::appended}});
+    throw answered_error(Code::outcome_unknown, message,
+                         {{"if the call has finished",
+                           CommandLine{"mark", run, {{"--reason '...'"}}, step, {"call-done"}}},
+                          {"if it did not take effect",
+                           CommandLine{"mark", run, {{"--reason '...'"}}, step, {"not-done"}}}});
   }
 }
 
@@ -99,7 +99,7 @@ std::unique_ptr<RunLock> rewind_before_session(const RunContext& context, RunOpt
 
 std::string rewound_notice(const RunState& state, const RunOptions& options) {
   return fmt::format("rewound to {}; if the run stops, resume it without --from",
-                     shown_step(state, options.from));
+                     typed_step(state, options.from));
 }
 
 }  // namespace runbook

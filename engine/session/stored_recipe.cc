@@ -56,19 +56,19 @@ void record_used_sources(PreparedRun& run) {
   }
 }
 
-Advice::Answer current_recipe_answer(const RunOptions& options) {
+Answer current_recipe_answer(const RunOptions& options) {
   return {options.accept_changes ? "correct the recipe, then run"
                                  : "use the current recipe instead of the run's stored copy",
           {repeated_command(options, options.run, {{"--accept-changes"}})}};
 }
 
 void advise_on_failed_recipe(Error& error, const RunOptions& options) {
-  Advice advice{.answers = {current_recipe_answer(options)}};
+  Decision advice{.answers = {current_recipe_answer(options)}};
   if (options.purpose == Purpose::cancel) {
     advice.answers.push_back({"or cancel without running the finally steps",
                               {CommandLine{"cancel", options.run, {{"--force"}}}}});
   }
-  set_advice(error, std::move(advice));
+  set_decision(error, std::move(advice));
 }
 
 void add_stored_line(Error& error, const RunOptions& options, const SourceTexts& stored) {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/base/advice.h"
+#include "engine/base/decision.h"
 #include "engine/session/prepared_run.h"
 
 namespace runbook {
@@ -27,7 +27,7 @@ void take_current_sources(const RunOptions& options, const ModuleList& modules,
 void record_used_sources(PreparedRun& run);
 
 /// Returns the answer that repeats a cancel or an undo with --accept-changes.
-Advice::Answer current_recipe_answer(const RunOptions& options);
+Answer current_recipe_answer(const RunOptions& options);
 
 /// Sets the advice of an error that keeps a cancel or an undo from replaying its recipe.
 void advise_on_failed_recipe(Error& error, const RunOptions& options);

@@ -116,9 +116,8 @@ std::vector<std::string> fetch_run_directory(Store& store, const RunOptions& opt
   }
   throw answered_error(
       Code::files_differ, problem,
-      {{.meaning = "continue in the directory of the last session, which {} names",
-        .ending = Advice::Ending::none,
-        .mentioned = CommandLine{"status", run}},
+      {{"continue in the directory of the last session, which this command names",
+        CommandLine{"status", run}},
        {"or continue without them", {repeated_command(options, run, {{"--accept-files"}})}}})
       .with_effect(EffectDone::none);
 }

@@ -14,23 +14,20 @@ namespace runbook {
 
 namespace {
 
-Advice::Answer accept_loss_answer(const std::string& run) {
+Answer accept_loss_answer(const std::string& run) {
   return {"then accept the loss", {CommandLine{"store accept-restore", run}}};
 }
 
 }  // namespace
 
-Advice lost_events_advice(const std::string& run, std::string check) {
-  constexpr std::size_t kCommandColumn = 22;
-  return {.answers = {{std::move(check)},
-                      {"skip each of them",
-                       {CommandLine{.command = "skip",
-                                    .run = run,
-                                    .options = {{"--reason TEXT"}},
-                                    .step = "STEP"}}},
-                      {"or cancel the run", {CommandLine{"cancel", run}}},
-                      accept_loss_answer(run)},
-          .column = kCommandColumn};
+Decision lost_events_advice(const std::string& run, std::string check) {
+  return {.answers = {
+              {std::move(check)},
+              {"skip each of them",
+               {CommandLine{
+                   .command = "skip", .run = run, .options = {{"--reason TEXT"}}, .step = "STEP"}}},
+              {"or cancel the run", {CommandLine{"cancel", run}}},
+              accept_loss_answer(run)}};
 }
 
 Error LostEvents::error() const {

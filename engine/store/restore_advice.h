@@ -3,11 +3,11 @@
 
 #include <string>
 
-#include "engine/base/advice.h"
+#include "engine/base/decision.h"
 
 namespace runbook {
 
 /// `check` says how to find the steps that took effect.
-Advice lost_events_advice(const std::string& run, std::string check);
+Decision lost_events_advice(const std::string& run, std::string check);
 
 }  // namespace runbook

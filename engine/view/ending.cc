@@ -13,7 +13,6 @@
 #include "engine/journal/waits/open_requests.h"
 #include "engine/view/errors/decision_cards.h"
 #include "engine/view/errors/failure_card.h"
-#include "engine/view/errors/stop_card.h"
 #include "engine/view/notice_lines.h"
 #include "engine/view/remaining_changes.h"
 
@@ -62,7 +61,7 @@ void EndingPrinter::event(const Event& event, const RunState& state) {
     return;
   }
   resume_ =
-      output_.state_option.render(with_kept_options({"resume", run_}, kept_options(state, run_)));
+      output_.state_option.line(with_kept_options({"resume", run_}, kept_options(state, run_)));
   is_question_ = ended->state == RunPhase::unknown;
   if (ended->state == RunPhase::ok) {
     results_ = output_lines(state);
@@ -178,7 +177,7 @@ std::string EndingPrinter::failure(const RunReport& ending) const {
     return failure_;
   }
   if (ending.error && is_stop_error(*ending.error) && !is_for_scripts) {
-    return stop_card(*ending.error, style(), output_.state_option, output_.can_ask);
+    return rejection_card(*ending.error, style(), output_.state_option, output_.can_ask);
   }
   if (ending.error) {
     return error_lines(*ending.error, output_.state_option);
@@ -186,8 +185,7 @@ std::string EndingPrinter::failure(const RunReport& ending) const {
   if (ending.exit == 0 || run_.empty()) {
     return {};
   }
-  return "Stopped. State saved.\n" +
-         (is_for_scripts ? "Next:  " + resume_ + "\n" : next_command_lines(resume_));
+  return "Stopped. State saved.\n" + next_command_lines(resume_);
 }
 
 }  // namespace runbook

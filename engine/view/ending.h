@@ -35,8 +35,7 @@ class EndingPrinter {
 
   /// If set, can return the lines that the report of a failed step quotes in place of its log.
   std::function<std::optional<std::vector<std::string>>(const std::string& step)> last_lines;
-  /// Prints a stop before a session as "error RB0106: ..." and "hint: ...", and the first suggested
-  /// command on the line of "Next:".
+  /// Prints a stop before a session as "error RB0106: ..." and "hint: ...".
   bool is_for_scripts = false;
   bool is_quiet = false;  ///< omits the warnings about the set-up
 

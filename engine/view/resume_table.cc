@@ -50,7 +50,7 @@ Rows resume_rows(const KeptSteps& kept) {
   for (const std::string& note : kept.notes) {
     rows.emplace_back("note", note);
   }
-  add_names(rows, "then", kept.expected, " (as in the last finished run of this recipe)");
+
   return rows;
 }
 

@@ -1,7 +1,6 @@
 #include "engine/view/run_json.h"
 
 #include "engine/advice/next_commands.h"
-#include "engine/advice/offered_commands.h"
 #include "engine/advice/run_warnings.h"
 #include "engine/base/ci_job.h"
 #include "engine/base/text/shown_text.h"
@@ -176,11 +175,13 @@ OrderedJson status_json(const RunState& state, const RunFacts& facts) {
     json["open"].push_back(open_call_json(state.calls[index]));
   }
   json["next"] = OrderedJson::array();
-  const Suggestions next = unattended_steps(state, suggested_steps(state, facts));
-  for (const Suggestion& step : safe_steps(next)) {
-    json["next"].push_back(facts.state_option.render(step));
+  DecisionFacts known = decision_facts(state, facts);
+  known.is_for_scripts = true;
+  const Decision decision = decision_of(state, known);
+  for (const CommandLine& command : safe_commands(decision)) {
+    json["next"].push_back(facts.state_option.line(command));
   }
-  if (must_choose(next)) {
+  if (decision.is_choice) {
     json["must_choose"] = true;
   }
   if (!driven) {

@@ -2,10 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "engine/advice/decision_commands.h"
 #include "engine/advice/gate_evidence.h"
 #include "engine/advice/next_commands.h"
-#include "engine/advice/offered_commands.h"
 #include "engine/advice/run_warnings.h"
 #include "engine/advice/suggested_commands.h"
 #include "engine/base/duration.h"
@@ -169,8 +167,8 @@ std::string head_lines(const RunState& state, const RunFacts& facts, RunPhase ph
                       facts.later_run + " has made changes since, which an undo may revert");
   }
   std::string_view name = "more";
-  for (const Suggestion& command : look_commands(state, facts.row.id, phase)) {
-    rows.emplace_back(name, facts.state_option.render(with_shown_steps(command, state)));
+  for (const CommandLine& command : look_commands(state, facts.row.id, phase)) {
+    rows.emplace_back(name, facts.state_option.line(with_shown_steps(command, state)));
     name = {};
   }
   return aligned(rows, "  ");
@@ -208,26 +206,31 @@ std::string approval_text(const RunState& state, const StepState& step) {
                      answer.comment.empty() ? "" : ": ", one_line(answer.comment));
 }
 
-Suggestions suggested_steps(const RunState& state, const RunFacts& facts) {
-  const std::string& run = facts.row.id;
+DecisionFacts decision_facts(const RunState& state, const RunFacts& facts) {
+  using Obstacle = DecisionFacts::Obstacle;
+  DecisionFacts known{.run = facts.row.id,
+                      .phase = phase_now(state, facts.driver != 0),
+                      .now = facts.now,
+                      .is_own = facts.row.is_own};
   if (!facts.lost_events.empty()) {
-    return steps_for_lost_events(run);
+    known.obstacle = Obstacle::lost_events;
+  } else if (is_submitted(state) && facts.driver == 0) {
+    known.obstacle = facts.job.is_over() ? Obstacle::ended_job : Obstacle::pending_job;
   }
-  if (is_submitted(state) && facts.driver == 0) {
-    return steps_for_submitted(state, run, facts.job.is_over());
-  }
-  return next_steps(state, facts.row.id, phase_now(state, facts.driver != 0), facts.now);
+  return known;
 }
 
-Suggestions steps_for_operator(const RunState& state, const RunFacts& facts, bool confirms) {
-  Suggestions steps = offered_steps(state, facts.row.id, suggested_steps(state, facts), confirms);
-  if (!steps.empty() && steps.front().command == "status") {  // the page shows the same
-    steps.erase(steps.begin());
-  }
-  if (!facts.row.is_own || !facts.lost_events.empty()) {
-    std::erase_if(steps, [](const Suggestion& step) { return step.command == "run"; });
-  }
-  return steps;
+Decision status_decision(const RunState& state, const RunFacts& facts, bool confirms) {
+  DecisionFacts known = decision_facts(state, facts);
+  known.can_ask = !confirms;
+  known.shows_state = true;
+  return decision_of(state, known);
+}
+
+std::string_view phase_label(const RunState& state, bool driven) {
+  const bool is_asking =
+      phase_now(state, driven) == RunPhase::unknown && !unanswered_conflicts(state).empty();
+  return is_asking ? "needs a decision" : shown_phase(state, driven);
 }
 
 std::string step_outline(const RunState& state) {
@@ -239,7 +242,7 @@ std::string status_page(const RunState& state, const RunFacts& facts, bool confi
   const RunPhase phase = phase_now(state, facts.driver != 0);
   std::string page =
       fmt::format("{}  run {}  {}\n", state.created.name, facts.row.id,
-                  facts.schedule_state.empty() ? std::string(shown_phase(state, facts.driver != 0))
+                  facts.schedule_state.empty() ? std::string(phase_label(state, facts.driver != 0))
                                                : facts.schedule_state);
   page += head_lines(state, facts, phase);
   add_section(page, "Steps", step_table(state, facts, page));
@@ -279,9 +282,9 @@ std::string status_page(const RunState& state, const RunFacts& facts, bool confi
   Style style;
   style.width = width;
   Card next(style, facts.state_option);
-  const Suggestions steps = steps_for_operator(state, facts, confirms);
-  next.next(steps, state, true);
-  return plain_text(page + (steps.empty() ? "" : "\n") + next.take());
+  const Decision decision = status_decision(state, facts, confirms);
+  next.next(with_typed_steps(decision, state), true);
+  return plain_text(page + (decision.answers.empty() ? "" : "\n") + next.take());
 }
 
 }  // namespace runbook

@@ -2,9 +2,11 @@
 // The page of `runbook status`: a run as people read it.
 
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
+#include "engine/advice/decision.h"
 #include "engine/advice/next_commands.h"
 #include "engine/advice/suggested_commands.h"
 #include "engine/journal/expected_steps.h"
@@ -50,10 +52,12 @@ std::vector<std::pair<std::string, std::string>> run_option_rows(const RunState&
 /// Returns "approved by ada@host at TIME: COMMENT" if the step's question was answered; otherwise
 /// an empty string.
 std::string approval_text(const RunState& state, const StepState& step);
-/// Returns next_steps() for the state that the run has now.
-Suggestions suggested_steps(const RunState& state, const RunFacts& facts);
-/// Returns the offered_steps() among those.
-Suggestions steps_for_operator(const RunState& state, const RunFacts& facts, bool confirms = false);
+/// Returns what decision_of() needs for the state that the run has now.
+DecisionFacts decision_facts(const RunState& state, const RunFacts& facts);
+/// Returns the decision for a page that shows the run's state.
+Decision status_decision(const RunState& state, const RunFacts& facts, bool confirms = false);
+/// Returns shown_phase() for people: a run that has stopped at a conflict "needs a decision".
+std::string_view phase_label(const RunState& state, bool driven);
 
 /// Returns the steps of a finished run with their times; the items of a large loop are one line.
 std::string step_outline(const RunState& state);

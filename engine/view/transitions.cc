@@ -101,18 +101,12 @@ class Wording {
     std::string text = fmt::format("{} exit={}", phase_name(ended.state), ended.exit);
     const bool for_good = ended.state == RunPhase::ok || ended.state == RunPhase::cancelled ||
                           ended.state == RunPhase::undone;
-    const Suggestions next = safe_steps(next_steps(state_, run_, ended.state, event.time));
-    const bool resume_is_vain =
-        !next.empty() && (next.front().command == "rewind" || next.front().command == "cancel" ||
-                          next.front().has("--retry-failed") ||
-                          (ended.state != RunPhase::unknown && next.front().has("--limit")));
-    if (resume_is_vain) {
-      text +=
-          fmt::format(" next=\"{}\"", state_option_.render(with_shown_steps(next.front(), state_)));
+    if (const auto next = command_instead_of_resume(state_, run_, ended.state, event.time)) {
+      text += fmt::format(" next=\"{}\"", state_option_.line(with_shown_steps(*next, state_)));
     } else if (!for_good && !is_ended_next(state_, ended.error)) {
-      const Suggestion resume = with_kept_options(
+      const CommandLine resume = with_kept_options(
           {undo_has_begun(state_) ? "undo" : "resume", run_}, kept_options(state_, run_));
-      text += fmt::format(" resume=\"{}\"", state_option_.render(resume));
+      text += fmt::format(" resume=\"{}\"", state_option_.line(resume));
     }
     line("end", text);
   }

@@ -21,19 +21,17 @@ const SCANNING_FILES = {
   'advice/offered_commands.cc': "a recipe's hint",
   'advice/repeating_commands.cc': 'a stored hint',
   'advice/suggested_commands.cc': 'a ForeignText, and a hint without advice',
-  'advice/text_hints.cc': 'a hint without advice',
   'view/ending.cc': 'stored hints and notes',
   'view/errors/decision_cards.cc': 'a stored hint',
   'view/errors/failure_card.cc': 'a stored hint',
-  'view/errors/stop_card.cc': 'a hint without advice',
   'view/run_page.cc': "stored warnings, and a job's hint",
 };
 
-const ERROR = /\b(?:Error(?: \w+)?|refuse\w*|a\w+_error|format_advice|add_answer|set_advice)\(|\bhint \+?= /;
+const ERROR = /\b(?:Error(?: \w+)?|refuse\w*|a\w+_error|format_advice|add_answer|set_decision)\(|\bhint \+?= /;
 const NOTICE = /\b(?:format_sentence|Notice::\w+|tell)\(|\.(?:print|warn|notice|show|report)\(|notices\.\w+_back\(/;
 const COMMANDS = 'answer|approve|cancel|deny|doctor|files|logs|mark|prune|resume|rewind|runs?|schedule|services|show|skip|state|status|stop|store|undo';
-const AS_TEXT = new RegExp(`\\b(?:command_text|line_text|render_command)\\(|\\brunbook (?:${COMMANDS})\\b`);
-const SCAN = /\b(?:advice_in_hint|commands_in|put_into|render_suggestions|take_command)\(/;
+const AS_TEXT = new RegExp(`\\b(?:command_text|line_text)\\(|\\brunbook (?:${COMMANDS})\\b`);
+const SCAN = /\b(?:commands_in|put_into|render_suggestions|take_command)\(/;
 
 const statementsOf = (source) => source.replace(/\/\/ .*/g, '').replace(/"\n\s*"/g, '').split(/;\n|\) \{\n/);
 const hasCommandAsText = (file, source) => statementsOf(source).some((statement) => AS_TEXT.test(statement)

@@ -19,10 +19,10 @@
 
 namespace runbook::test {
 
-using Answer = std::function<Reply(const SeenRequest&)>;
+using Responder = std::function<Reply(const SeenRequest&)>;
 
 /// Of the real server at this address; `ca_file` vouches for it.
-inline Answer forwarded_to(std::string address, std::string ca_file = {}) {
+inline Responder forwarded_to(std::string address, std::string ca_file = {}) {
   return [address = std::move(address), ca_file = std::move(ca_file)](const SeenRequest& seen) {
     HttpRequest request;
     request.ca_file = ca_file;
@@ -47,7 +47,7 @@ inline Answer forwarded_to(std::string address, std::string ca_file = {}) {
 
 class WaylaidServer {
  public:
-  explicit WaylaidServer(Answer answer)
+  explicit WaylaidServer(Responder answer)
       : answer_(std::move(answer)),
         server_([this](const SeenRequest& request) { return serve(request); }) {}
 
@@ -99,7 +99,7 @@ class WaylaidServer {
     return {.raw = {}, .close = true};
   }
 
-  const Answer answer_;
+  const Responder answer_;
   std::mutex mutex_;
   std::string method_, part_;
   bool is_carried_out_ = false;

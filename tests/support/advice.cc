@@ -19,7 +19,7 @@ std::vector<std::string> advice_in(const std::string& screen) {
   std::vector<std::string> commands;
   std::istringstream lines(screen.substr(std::min(screen.rfind("\nNext:"), screen.size())));
   for (std::string line; std::getline(lines, line);) {
-    if (line.starts_with("    runbook ") || line.starts_with("Next:  runbook ")) {
+    if (line.starts_with("    runbook ")) {
       commands.push_back(line.substr(line.find("runbook ")));
     }
   }

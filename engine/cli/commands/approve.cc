@@ -34,9 +34,9 @@ void select_open_question(SteeringCommand& command, Timestamp now) {
     throw advised_error(Code::nothing_asked,
                         fmt::format("run {} is not waiting for an answer", command.row.id),
                         suspended_waits(state).empty()
-                            ? Advice{}
+                            ? Decision{}
                             : format_advice("it waits for a condition; to check again: {}",
-                                            continuation(state, command.row.id).line()));
+                                            continuation(state, command.row.id)));
   }
   if (open.size() > 1) {
     for (std::string& path : open) {

@@ -67,7 +67,7 @@ std::string answers_text(const StopRow& row) {
   std::string text;
   for (const auto& [type, command] : row.answers) {
     const std::string_view name =
-        type == StopAnswer::Type::other ? command : kNames.at(static_cast<std::size_t>(type));
+        type == StopRemedy::Type::other ? command : kNames.at(static_cast<std::size_t>(type));
     text += fmt::format("{}{}", text.empty() || name.empty() ? "" : ", ", name);
   }
   return text;

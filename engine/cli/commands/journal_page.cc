@@ -107,7 +107,7 @@ std::string approval_lines(const RunState& state) {
 
 std::string journal_page(const RunState& state, const RunRow& row, bool driven) {
   std::string page =
-      fmt::format("{}  run {}  {}\n", state.created.name, row.id, shown_phase(state, driven));
+      fmt::format("{}  run {}  {}\n", state.created.name, row.id, phase_label(state, driven));
   Rows rows = {{"recipe", state.created.recipe},
                {"root", state.created.root},
                {"created", fmt::format("{} by {}@{}", date_and_time(state.created_time),

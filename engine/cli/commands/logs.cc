@@ -75,7 +75,7 @@ void print_all(Context& context, const std::string& run, const fs::path& logs,
                const std::vector<const StepState*>& steps, const RunState& state) {
   bool printed = false;
   for (const StepState* step : steps) {
-    const std::string name = shown_step(state, step->path);
+    const std::string name = typed_step(state, step->path);
     const fs::path file = log_of(logs, *step, step->attempts);
     if (is_there(file)) {
       printed = true;
@@ -154,7 +154,7 @@ int follow(Context& context, const Project& project, Store& store, const LogTarg
     }
     if (!said && !follower.has_begun()) {
       context.err.write(
-          fmt::format("{} has not started yet\n", shown_step(follower.state(), what.step)));
+          fmt::format("{} has not started yet\n", typed_step(follower.state(), what.step)));
       said = true;
     }
     std::this_thread::sleep_for(store.shared() != nullptr ? kSharedLookEvery : kLookEvery);
@@ -194,7 +194,7 @@ int logs(Context& context) {
     steps = steps_meant(state, what.step);
   }
   if (!what.step.empty() && steps.size() == 1) {
-    print_one(context, what.row.id, folder, *steps.front(), shown_step(state, steps.front()->path));
+    print_one(context, what.row.id, folder, *steps.front(), typed_step(state, steps.front()->path));
   } else if (arguments.has("attempt")) {
     refuse_attempt(arguments, what.row.id, what.step);
   } else {

@@ -65,14 +65,14 @@ std::vector<RunRow> resumable(Store& store) {
 }
 
 [[noreturn]] void refuse_choice(const std::vector<RunRow>& runs) {
-  Advice::Answer answer;
+  std::vector<Answer> answers;
   for (const RunRow& row : runs) {
-    answer.commands.emplace_back(
-        CommandLine{.command = "resume", .run = row.id, .comment = row.recipe});
+    answers.push_back(
+        {.command = CommandLine{.command = "resume", .run = row.id, .comment = row.recipe}});
   }
   throw answered_error(
       Code::unfinished_run,
-      fmt::format("{} runs are unfinished; specify which run to resume", runs.size()), {answer});
+      fmt::format("{} runs are unfinished; specify which run to resume", runs.size()), answers);
 }
 
 RunRow ask_which(Context& context, const std::vector<RunRow>& runs) {
@@ -175,7 +175,7 @@ CommandLine command_to_start_again(const Context& context, const Project& projec
                                    const RunRow& row, const std::string& from = {}) {
   const auto phase = static_cast<RunPhase>(row.state);
   const RunState state = read_intact_run_state(store, row.id).value_or(RunState());
-  std::vector<Advice::Answer> answers{
+  std::vector<Answer> answers{
       {"start a new run", {command_to_start_again(context, project, store, row, state)}}};
   if (std::string note = new_run_repeats(state, "note: a new run may repeat "); !note.empty()) {
     answers.push_back({std::move(note)});
@@ -185,8 +185,7 @@ CommandLine command_to_start_again(const Context& context, const Project& projec
     if (const std::optional<CommandLine> reruns = command_to_repeat_from(state, row.id, from)) {
       answers.push_back(
           {"or repeat that step and all later ones",
-           {complete(*reruns, {.run = row.id, .options = dry_run_option(context.arguments)})},
-           Advice::Layout::below});
+           {complete(*reruns, {.run = row.id, .options = dry_run_option(context.arguments)})}});
     } else {
       answers.push_back({"or replace --from with one --rerun for each step to repeat"});
     }
@@ -210,7 +209,7 @@ int plan_resume(Context& context, const Project& project, Store& store, const Ru
                 RunOptions options) {
   if (!is_unfinished(row) && options.rerun.empty()) {
     const auto phase = static_cast<RunPhase>(row.state);
-    std::vector<Advice::Answer> answers{
+    std::vector<Answer> answers{
         {"plan a new run", {CommandLine{.command = "plan", .words = {row.recipe}}}}};
     if (phase == RunPhase::ok) {
       answers.push_back({"or plan to repeat one step",

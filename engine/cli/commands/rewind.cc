@@ -4,7 +4,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include "engine/advice/next_commands.h"
+#include "engine/advice/decision.h"
 #include "engine/advice/repetition_risks.h"
 #include "engine/base/identity.h"
 #include "engine/base/secrets/secret.h"
@@ -58,7 +58,7 @@ int rewind(Context& context) {
                    reason_typed(context, project, *store, row.id, state));
   show_secret_names(context, project, row.id, state);
   context.err.write(rewind_plan_text(state, row.id, rewound));
-  const RepetitionRisks risks = repetition_risks(state, Suggestion().with("--to", rewound.to));
+  const RepetitionRisks risks = repetition_risks(state, {{"--to", rewound.to}});
   for (const std::string& reason : risks.reasons) {
     context.err.write(caution_line(context, reason));
   }
@@ -72,7 +72,8 @@ int rewind(Context& context) {
   append_directly(*store, row.id, context.clock, {event});
   const RunState after = read_run_state(*store, row.id);
   context.err.write(fmt::format("Rewound to {}.\n", to));
-  print_next(context, next_lines(steps_after_repair(after, row.id), after, context.state_option));
+  print_next(context,
+             next_lines(decision_after_repair(after, row.id), after, context.state_option));
   return 0;
 }
 

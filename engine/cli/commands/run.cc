@@ -40,6 +40,7 @@
 #include "engine/session/repeated_command.h"
 #include "engine/session/stale_view.h"
 #include "engine/session/start_command.h"
+#include "engine/view/run_page.h"
 #include "engine/view/wording.h"
 
 namespace runbook {
@@ -86,7 +87,7 @@ Choice ask_what_to_do(Context& context, const RunFacts& facts, const RunState& s
       repeated_command(typed_invocation(resumed, declared_parameters(context.modules, resumed))));
   const std::string question = fmt::format(
       "An unfinished run of this recipe exists: {} ({}, {}).\n{}{}{}", facts.row.id,
-      shown_phase(state, facts.driver != 0), ago(state.updated, facts.now),
+      phase_label(state, facts.driver != 0), ago(state.updated, facts.now),
       payments.empty() ? "" : fmt::format("Resuming checks the outcome of {}.\n", payments),
       repeats.empty() ? "" : repeats + ".\n",
       choices(refusal, can_restart, !repeats.empty(), resume));
@@ -108,9 +109,8 @@ Choice ask_what_to_do(Context& context, const RunFacts& facts, const RunState& s
     }
   }
   throw answered_error(Code::unfinished_run, "no option was selected",
-                       {{.meaning = "continue it with {}, or add --fresh to start another run",
-                         .ending = Advice::Ending::none,
-                         .mentioned = CommandLine{"resume"}}});
+                       {{"continue it", CommandLine{"resume", facts.row.id}},
+                        {"or add --fresh to start another run"}});
 }
 
 /// Asks whether the unfinished run goes on, or another one begins, and sets `options` for that.

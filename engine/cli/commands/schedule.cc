@@ -88,7 +88,7 @@ ListedSchedule schedule_to_change(const Project& project, const ScheduleList& li
     reject_unknown_schedule(list, text);
   }
   if (selected.size() > 1) {
-    Advice advice = format_advice("choose one:");
+    Decision advice = format_advice("choose one:");
     for (const ListedSchedule& schedule : selected) {
       const bool is_unique = schedules_named(list.schedules, schedule.name()).size() == 1;
       advice.answers.push_back(

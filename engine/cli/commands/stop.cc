@@ -208,8 +208,8 @@ class StopCommand {
     context_.err.write(has_stopped ? fmt::format("Run {} has stopped.\n", run_)
                                    : fmt::format("Run {} is not running. Its state is {}.\n", run_,
                                                  phase_name(phase)));
-    const Suggestion next = has_stopped ? continuation(state_, run_) : Suggestion{"status", run_};
-    print_next(context_, next_command_lines(context_.state_option.render(next)));
+    const CommandLine next = has_stopped ? continuation(state_, run_) : CommandLine{"status", run_};
+    print_next(context_, next_command_lines(context_.state_option.line(next)));
   }
 
   const Context& context_;

@@ -68,7 +68,7 @@ Candidates steps(Context& context, const std::string& word) {
   const bool driven = store->driver_of(row.id).pid != 0;
   const RunState state = read_run_state(*store, row.id);
   for (const StepState& step : state.steps) {
-    const std::string shown = shown_step(state, step.path);
+    const std::string shown = typed_step(state, step.path);
     found.list.push_back({shown.starts_with(word) ? shown : step.path,
                           std::string(state_name(step_state_now(step, driven)))});
   }

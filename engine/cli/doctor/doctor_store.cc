@@ -117,8 +117,8 @@ void look_at_lock(Store& store, const fs::path& folder, const RunRow& row,
            fmt::format("lock \"{}\" is held by run {}, which is unfinished but not running", lock,
                        row.id)},
           format_sentence(
-              "{}", continuation(read_intact_run_state(store, row.id).value_or(RunState()), row.id)
-                        .line())));
+              "{}",
+              continuation(read_intact_run_state(store, row.id).value_or(RunState()), row.id))));
     }
   }
 }

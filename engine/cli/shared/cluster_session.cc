@@ -252,7 +252,7 @@ void continue_on_cluster(const Context& context, const Project& project, Store& 
     }
     cluster.print(format_sentence("Your input is recorded, but no job was submitted: {}\n{}  {}",
                                   one_line(error.message, 2000), resume_request(state),
-                                  continuation(state, row.id).line()));
+                                  continuation(state, row.id)));
   }
 }
 

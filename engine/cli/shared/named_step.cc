@@ -1,6 +1,7 @@
 #include "engine/cli/shared/named_step.h"
 
 #include <algorithm>
+#include <optional>
 
 #include "engine/base/path.h"
 #include "engine/cli/shared/session.h"
@@ -61,11 +62,17 @@ bool has_step_meant(const RunState& state, const std::string& text) {
 }
 
 void restore_undo_paths(RunOptions& options, Store& store, const std::string& run) {
+  std::optional<RunState> state;
   const auto restored = [&](const std::string& typed) {
-    return is_under(typed, "undo")
-               ? recorded_step(read_intact_run_state(store, run).value_or(RunState()), typed)
-               : typed;
+    if (!is_under(typed, "undo") && typed.find('/') == std::string::npos) {
+      return typed;
+    }
+    if (!state) {
+      state = read_intact_run_state(store, run).value_or(RunState());
+    }
+    return recorded_step(*state, typed);
   };
+  options.from = restored(options.from);
   for (auto* list : {&options.approve, &options.rerun, &options.reuse, &options.repeat,
                      &options.except, &options.as_same, &options.as_new, &options.removed}) {
     std::ranges::transform(*list, list->begin(), restored);

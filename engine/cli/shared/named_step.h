@@ -19,7 +19,7 @@ std::vector<const StepState*> steps_meant(const RunState& state, const std::stri
 /// Returns whether steps_meant() would find any.
 bool has_step_meant(const RunState& state, const std::string& text);
 
-/// Applies recorded_step() to the options that can name an undo step of this run.
+/// Applies recorded_step() to the options that name a step of this run.
 void restore_undo_paths(RunOptions& options, Store& store, const std::string& run);
 
 }  // namespace runbook

@@ -13,8 +13,8 @@
 #include <utility>
 #include <vector>
 
+#include "engine/advice/decision.h"
 #include "engine/advice/next_commands.h"
-#include "engine/advice/offered_commands.h"
 #include "engine/advice/run_warnings.h"
 #include "engine/base/ci_job.h"
 #include "engine/base/id.h"
@@ -207,12 +207,12 @@ void Notifier::add_run(Notification& notification, Store& store, const std::stri
     const std::string& text = question->second.asked.text;
     notification.cause = text.empty() ? "the step needs an answer" : one_line(masked(text), 500);
   }
-  const Suggestions steps =
-      unattended_steps(*state, next_steps(*state, run, phase, context_.clock.now()));
-  notification.must_choose = must_choose(steps);
+  const Decision decision = decision_of(
+      *state, {.run = run, .phase = phase, .now = context_.clock.now(), .is_for_scripts = true});
+  notification.must_choose = decision.is_choice;
   notification.next.clear();
-  for (const Suggestion& step : safe_steps(steps)) {
-    notification.next.push_back(context_.state_option.render(step));
+  for (const CommandLine& command : safe_commands(decision)) {
+    notification.next.push_back(context_.state_option.line(command));
   }
   if (is_driven || notification.next.empty()) {
     notification.next = {context_.state_option.line(is_driven ? CommandLine{"logs", run, {{"-f"}}}

@@ -142,7 +142,6 @@ std::optional<std::string> recorded_profile(Store& store, const std::string& run
 
 [[noreturn]] void refuse_other_profile(const std::string& run, const std::string& recorded,
                                        const std::string& chosen) {
-  constexpr std::size_t kCommandColumn = 19;
   throw advised_error(
       Code::parameters_changed,
       fmt::format("run {} was started {}, so it cannot be used with --profile {}", run,
@@ -150,8 +149,7 @@ std::optional<std::string> recorded_profile(Store& store, const std::string& run
                   one_line(chosen)),
       {.answers = {{"continue that run", {CommandLine{"resume", run}}},
                    {"or cancel it", {CommandLine{"cancel", run}}},
-                   {"or leave it, and start a separate run with --fresh"}},
-       .column = kCommandColumn})
+                   {"or leave it, and start a separate run with --fresh"}}})
       .with_effect(EffectDone::none);
 }
 
@@ -192,11 +190,12 @@ void choose_profile(Context& context, Store& store, RunOptions& options) {
     }
   } catch (Error& error) {
     if (recorded == name) {
-      set_advice(error, format_advice("run {} was started with this profile: restore it in {}, and "
-                                      "run the command again\nor "
-                                      "cancel the run without its finally steps: {}",
-                                      options.run, std::string(kConfigurationFile),
-                                      CommandLine{"cancel", options.run, {{"--force"}}}));
+      set_decision(error,
+                   format_advice("run {} was started with this profile: restore it in {}, and "
+                                 "run the command again\nor "
+                                 "cancel the run without its finally steps: {}",
+                                 options.run, std::string(kConfigurationFile),
+                                 CommandLine{"cancel", options.run, {{"--force"}}}));
     }
     throw;
   }

@@ -160,9 +160,9 @@ std::string repeated_by_reruns(const Context& context, const RunState& state,
   if (steps.empty()) {
     return {};
   }
-  Suggestion rerun;
+  CommandLine::Options rerun;
   for (const std::string& step : steps) {
-    rerun.options.push_back({"--rerun", step});
+    rerun.push_back({"--rerun", step});
   }
   return repeated_in_run(state, repeated_by_all(state, steps)) +
          caution_line(context, renewed_keys_text(state, rerun)) +

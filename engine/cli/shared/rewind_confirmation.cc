@@ -84,9 +84,8 @@ event::RunRewound rewind_for_resume(const Context& context, const RunState& stat
                                       .reason = {},
                                       .actor = {},
                                       .forgotten = forgotten_by_rewind(state, options.from)};
-      context.err.write(
-          rewind_plan_text(state, options.run, planned) +
-          risk_lines(context, repetition_risks(state, Suggestion().with("--from", options.from))));
+      context.err.write(rewind_plan_text(state, options.run, planned) +
+                        risk_lines(context, repetition_risks(state, {{"--from", options.from}})));
     }
     complete_rejection(error, repeated);
     throw;
@@ -121,7 +120,7 @@ std::string rewind_plan_text(const RunState& state, const std::string& run,
     return repetition.effect.source == EffectSource::failed_command &&
            !repetition.needs_confirmation;
   };
-  const bool has_risks = !repetition_risks(state, Suggestion().with("--from", to)).is_harmless();
+  const bool has_risks = !repetition_risks(state, {{"--from", to}}).is_harmless();
   if (!has_risks && std::ranges::all_of(repetitions, is_failed_command)) {
     text += "No finished non-idempotent calls will be repeated.\n";
   }
@@ -137,14 +136,14 @@ void check_from_step(const RunState& state, const RunOptions& options) {
   }
   const std::vector<const StepState*> unfinished = next_session(state).unfinished;
   const std::string next =
-      unfinished.empty() ? "STEP" : shown_step(state, unfinished.front()->path);
+      unfinished.empty() ? "STEP" : typed_step(state, unfinished.front()->path);
   throw advised_error(
       Code::step_not_found,
       fmt::format("--from only goes back, and the run has not reached a step \"{}\"{}",
                   one_line(shown_step(state, options.from)),
                   state.find_step(options.from) == nullptr ? near_step(state, options.from) : ""),
       format_advice("continue where it stopped: {}\nor first skip a step:      {}",
-                    continuation(state, options.run).line(),
+                    continuation(state, options.run),
                     CommandLine{"skip", options.run, {{"--reason '...'"}}, next}));
 }
 
@@ -159,7 +158,7 @@ bool confirm_from_step(Context& context, Store& store, RunOptions& options, From
   const event::RunRewound rewound = rewind_for_resume(context, state, options);
   options.seen = state.last;
   context.err.write(rewind_plan_text(state, run, rewound));
-  RepetitionRisks risks = repetition_risks(state, Suggestion().with("--from", options.from));
+  RepetitionRisks risks = repetition_risks(state, {{"--from", options.from}});
   const bool is_harmless = risks.is_harmless();
   std::erase_if(risks.tags, [refs = GitRefs(options.root)](const std::string& tag) {
     return tag.front() != '\'' && refs.resolve(std::string(kTagPrefix) + tag).empty();

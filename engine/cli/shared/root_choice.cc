@@ -123,7 +123,7 @@ void reject_ambiguous_root(const Arguments& arguments, const RunOptions& options
     return;
   }
   const auto make = [](const fs::path& directory) {
-    return ShellLine{"mkdir -p " + shell_word(directory.string())};
+    return shell_line("mkdir -p " + shell_word(directory.string()));
   };
   throw answered_error(
       Code::ambiguous_root,

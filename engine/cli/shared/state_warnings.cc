@@ -76,7 +76,7 @@ void check_unmoved_store(Context& context, const Project& project, Store& shared
     refuse_with_advice(
         Code::unfinished_run, problem,
         {.answers = {{"move the local runs", {move}},
-                     {"or, if they are obsolete", {ShellLine{set_aside_command(project)}}},
+                     {"or, if they are obsolete", {shell_line(set_aside_command(project))}},
                      {"or add --fresh to start a new run anyway"}}});
   }
   context.warn("unmoved_local_store",
@@ -176,12 +176,12 @@ void check_shared_start(Context& context, const Project& project, Store& store,
       throw;
     }
     if (error.code != Code::store_moved && !options.beside_others) {
-      refuse_with_advice(
-          Code::unfinished_run,
-          fmt::format("cannot check the local store {} for unfinished runs: {}",
-                      project.state.string(), one_line(error.message)),
-          {.answers = {{"repair it or, if it is obsolete", {ShellLine{set_aside_command(project)}}},
-                       {"or add --fresh to start a new run anyway"}}});
+      refuse_with_advice(Code::unfinished_run,
+                         fmt::format("cannot check the local store {} for unfinished runs: {}",
+                                     project.state.string(), one_line(error.message)),
+                         {.answers = {{"repair it or, if it is obsolete",
+                                       {shell_line(set_aside_command(project))}},
+                                      {"or add --fresh to start a new run anyway"}}});
     }
   }
   if (!find_newest_run(store, {.with_empty = true})) {

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "engine/advice/decision.h"
 #include "engine/advice/decision_commands.h"
 #include "engine/advice/next_commands.h"
 #include "engine/advice/suggested_commands.h"
@@ -109,9 +110,10 @@ InstructionResult give_instruction(const Context& context, const SteeringCommand
                           command.instruction.step);
       return done;
     }
-    const Suggestions next =
-        needs_retry ? Suggestions{continuation(state, command.row.id).with("--retry-failed")}
-                    : steps_after_repair(state, command.row.id);
+    CommandLine retry = continuation(state, command.row.id);
+    retry.options.push_back({"--retry-failed"});
+    const Decision next = needs_retry ? Decision{.answers = {Answer{.command = retry}}}
+                                      : decision_after_repair(state, command.row.id);
     print_next(context, next_lines(next, state, context.state_option));
     if (const auto ci = recorded_ci_job(state.session.options); ci && !needs_retry) {
       print_next(context, fmt::format("Or re-run {}.\n", ci->text()));

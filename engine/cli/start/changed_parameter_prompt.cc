@@ -8,7 +8,7 @@
 #include <variant>
 #include <vector>
 
-#include "engine/advice/answer_keys.h"
+#include "engine/advice/decision.h"
 #include "engine/base/advice_text.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/cli/shared/repeated_calls.h"
@@ -16,33 +16,32 @@
 #include "engine/cli/start/choice_prompt.h"
 #include "engine/operator/rerun_selection.h"
 #include "engine/session/parameter_sources.h"
-#include "engine/view/errors/stop_card.h"
+#include "engine/view/errors/decision_cards.h"
+#include "engine/view/errors/failure_card.h"
 
 namespace runbook {
 namespace {
 
-std::vector<Advice::Answer> answers_with_keys(const Error& error) {
-  const Advice* advice = current_advice(error);
-  std::vector<Advice::Answer> answers =
-      advice == nullptr ? std::vector<Advice::Answer>() : advice->answers;
-  std::erase_if(answers, [](const auto& answer) { return answer.kind == AnswerKind::other; });
+std::vector<Answer> answers_with_keys(const Error& error) {
+  const Decision* advice = current_decision(error);
+  std::vector<Answer> answers = advice == nullptr ? std::vector<Answer>() : advice->answers;
+  std::erase_if(answers, [](const auto& answer) { return !answer.key; });
   return answers;
 }
 
 std::vector<Prompt::Choice> parameter_choices(const Error& error) {
   const Json& detail = error.detail;
   std::vector<Prompt::Choice> choices;
-  for (const Advice::Answer& answer : answers_with_keys(error)) {
-    const AnswerKey& key = answer_key(answer.kind);
-    choices.push_back({key.key, key.word, answer.prompt});
+  for (const Answer& answer : answers_with_keys(error)) {
+    choices.push_back(choice_of(answer.key.value(), answer.meaning));
   }
   if (detail.contains("selection")) {
-    choices.push_back({'s', "[s]elect", "repeats only the steps that you choose"});
+    choices.push_back(choice_of(PromptKey::select, "repeats only the steps that you choose"));
   }
-  choices.push_back({'x', "[x] leave",
-                     detail.contains("secrets")
-                         ? "prints the commands, to repeat a step or cancel the run"
-                         : "prints the commands, to keep the old value or start over"});
+  choices.push_back(choice_of(PromptKey::leave,
+                              detail.contains("secrets")
+                                  ? "prints the commands, to repeat a step or cancel the run"
+                                  : "prints the commands, to keep the old value or start over"));
   return choices;
 }
 
@@ -55,8 +54,8 @@ void add_answered_names(std::vector<std::string>& list, const Json& names) {
 }
 
 /// Gives the options the steps that the answer's command repeats or keeps.
-void add_answered_steps(const Advice::Answer& answer, RunOptions& options) {
-  for (const CommandLine::Option& option : std::get<CommandLine>(answer.commands.front()).options) {
+void add_answered_steps(const Answer& answer, RunOptions& options) {
+  for (const CommandLine::Option& option : answering_options(answer)) {
     if (option.flag == "--from") {
       options.from = option.step;
       options.is_from_prompt = true;
@@ -66,7 +65,7 @@ void add_answered_steps(const Advice::Answer& answer, RunOptions& options) {
       options.reuse.push_back(option.step);
     }
   }
-  if (answer.kind == AnswerKind::rerun || answer.kind == AnswerKind::from) {
+  if (answer.key != PromptKey::reuse && answer.key != PromptKey::proceed) {
     options.approve.clear();  // a gate that asks again shows other values
   }
 }
@@ -99,20 +98,19 @@ bool is_already_decided(const Error& error, const RunOptions& options) {
   const auto is_typed = [&options](const Json& name) {
     return is_typed_parameter(options, name.get<std::string>());
   };
-  return answers_with_keys(error).front().kind == AnswerKind::proceed &&
+  return answers_with_keys(error).front().key == PromptKey::proceed &&
          std::ranges::all_of(error.detail.at("parameters"), is_typed);
 }
 
-char ask_for_key(Context& context, const Error& error, const Style& style) {
+PromptKey ask_for_key(Context& context, const Error& error, const Style& style) {
   context.err.write(stop_findings(error, style, "Continue with the new value?"));
   // The answer that applies the change has no key if it needs a preparation.
-  for (const Advice::Answer& answer : error.advice->answers) {
-    const auto* command =
-        answer.commands.empty() ? nullptr : std::get_if<CommandLine>(&answer.commands.front());
-    if (answer.kind == AnswerKind::other && command != nullptr && command->needs_confirmation &&
-        command->command == "resume") {
-      context.err.write(screen_paragraph(context, answer.meaning + ". Leave, and run:") + "  " +
-                        plain_text(context.state_option.line(*command)) + "\n");
+  for (const Answer& answer : error.decision->answers) {
+    const std::optional<CommandLine>& command = answer.command;
+    if (!answer.key && command && command->needs_confirmation && command->command == "resume") {
+      context.err.write(
+          screen_paragraph(context, "Or leave, and run this command; " + answer.meaning + ":") +
+          "  " + plain_text(context.state_option.line(*command)) + "\n");
     }
   }
   return ask_choice(context, parameter_choices(error));
@@ -133,18 +131,19 @@ bool ask_about_changed_parameters(Context& context, const RunReport& report, Run
   const Error& error = *report.error;
   Style style = screen_style(context.arguments, output_format(context.arguments, true));
   style.width = context.err.size().columns;
-  const char key = is_already_decided(error, options) ? answer_key(AnswerKind::proceed).key
-                                                      : ask_for_key(context, error, style);
-  if (key == 'x' ||
-      (key == 's' && !select_parameter_reruns(context, error.detail.at("selection"), options))) {
-    context.err.write(stop_card(error, style, context.state_option, true, false));
+  const PromptKey key =
+      is_already_decided(error, options) ? PromptKey::proceed : ask_for_key(context, error, style);
+  if (key == PromptKey::leave ||
+      (key == PromptKey::select &&
+       !select_parameter_reruns(context, error.detail.at("selection"), options))) {
+    context.err.write(rejection_card(error, style, context.state_option, true, false));
     return false;
   }
   add_answered_names(
       options.may_change,
       error.detail.at(error.code == Code::secret_changed ? "secrets" : "parameters"));
-  for (const Advice::Answer& answer : answers_with_keys(error)) {
-    if (answer_key(answer.kind).key == key) {
+  for (const Answer& answer : answers_with_keys(error)) {
+    if (answer.key == key) {
       add_answered_steps(answer, options);
     }
   }

@@ -14,7 +14,7 @@
 
 namespace runbook {
 
-char ask_choice(Context& context, std::vector<Prompt::Choice> choices) {
+PromptKey ask_choice(Context& context, std::vector<Prompt::Choice> choices) {
   std::size_t margin = 0;
   for (const Prompt::Choice& choice : choices) {
     margin = std::max(margin, choice.word.size() + 4);
@@ -30,7 +30,8 @@ char ask_choice(Context& context, std::vector<Prompt::Choice> choices) {
   const std::unique_ptr<View> view =
       make_quiet_view({.out = context.out, .err = context.err, .log_file = {}, .can_ask = true});
   RunReporter reporter(*view);
-  return ask_before_session(reporter, std::move(prompt)).value_or("x").front();
+  const std::optional<std::string> key = ask_before_session(reporter, std::move(prompt));
+  return key ? static_cast<PromptKey>(key->front()) : PromptKey::leave;
 }
 
 QuestionObserver::QuestionObserver(Context& context)

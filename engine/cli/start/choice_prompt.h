@@ -11,9 +11,9 @@
 
 namespace runbook {
 
-/// Lists the choices, and reads one as a session does. Returns its key; 'x' at the end of the
+/// Lists the choices, and reads one as a session does. Returns its key; `leave` at the end of the
 /// input.
-char ask_choice(Context& context, std::vector<Prompt::Choice> choices);
+PromptKey ask_choice(Context& context, std::vector<Prompt::Choice> choices);
 
 /// Asks a terminal, if there is one, and prints nothing else.
 class QuestionObserver final : public RunObserver {

@@ -98,19 +98,20 @@ bool ask_about_old_commit(Context& context, Store& store, RunOptions& options) {
       fmt::format("HEAD has moved to {:.12}, but finished work names the old commit:\n{}\n{}", head,
                   question.facts, plain_text(new_commit_command(context, question, rewinding))));
   std::vector<Prompt::Choice> choices{
-      {'k', "[k]eep", "keeps the old commit, which the remaining steps may deploy"},
-      {'x', "[x] leave", "decide later"}};
+      choice_of(PromptKey::reuse, "keeps the old commit, which the remaining steps may deploy"),
+      choice_of(PromptKey::leave, "decide later")};
   if (question.tags.empty()) {
-    choices.insert(choices.begin(), {'f', "[f]rom",
-                                     fmt::format("uses the new commit: runs again from \"{}\"",
-                                                 shown_step(state, rewinding.from))});
+    choices.insert(
+        choices.begin(),
+        choice_of(PromptKey::from, fmt::format("uses the new commit: runs again from \"{}\"",
+                                               shown_step(state, rewinding.from))));
   }
-  const char key = ask_choice(context, std::move(choices));
-  if (key == 'k') {
+  const PromptKey key = ask_choice(context, std::move(choices));
+  if (key == PromptKey::reuse) {
     options.reuse.insert(options.reuse.end(), question.steps.begin(), question.steps.end());
     return true;
   }
-  if (key == 'f') {
+  if (key == PromptKey::from) {
     options = std::move(rewinding);
     return confirm_from_step(context, store, options, FromSource::prompt);
   }

@@ -99,8 +99,7 @@ void reject_run_of_other_root(Store& store, const RunOptions& options) {
     if (is_root_gone && has_same_source(store, row, options.recipe)) {
       continue;
     }
-    Advice::Answer if_same{"if it is the same project, continue the run",
-                           {CommandLine{"resume", row.id}}};
+    Answer if_same{"if it is the same project, continue the run", {CommandLine{"resume", row.id}}};
     if (is_for_good(phase)) {
       if_same = {fmt::format("if it is the same project, the run for this value is {}",
                              phase_name(phase))};

@@ -38,10 +38,10 @@ void check_unnamed_run(Context& context, const RunRow& latest, const RunRow& row
   if (can_ask(context.arguments)) {
     context.err.write(plain_text(
         fmt::format("Your latest run has ended: {} of {}.\n", latest.id, latest.recipe)));
-    const char key =
-        ask_choice(context, {{'r', "[r]esume", "resumes the earlier " + unfinished, true},
-                             {'x', "[x] leave", "changes nothing"}});
-    if (key == 'r') {
+    Prompt::Choice resume = choice_of(PromptKey::resume, "resumes the earlier " + unfinished);
+    resume.is_yes = true;
+    if (ask_choice(context, {resume, choice_of(PromptKey::leave, "changes nothing")}) ==
+        PromptKey::resume) {
       return;
     }
   }

@@ -28,7 +28,7 @@ namespace {
 
 /// The override follows the other answers.
 Error outdated_run_error(const Arguments& arguments, const std::string& message,
-                         const RunOptions& options, std::vector<Advice::Answer> answers) {
+                         const RunOptions& options, std::vector<Answer> answers) {
   const Invocation typed = invocation_of(options, options.run).with(typed_placement(arguments));
   answers.push_back({"to continue it anyway", {repeated_command(typed, {{"--accept-changes"}})}});
   return answered_error(Code::run_outdated, message, std::move(answers),
@@ -59,7 +59,7 @@ void check_newer_run(Context& context, Store& store, const RunRow& row, const Ru
       (can_ask(context.arguments) && ask_yes(context, "Resume the older run?"))) {
     return;
   }
-  std::vector<Advice::Answer> answers;
+  std::vector<Answer> answers;
   if (!state.finished) {
     answers = {
         {"to end it, and keep the later run's changes", {CommandLine{"cancel", options.run}}}};
@@ -86,7 +86,7 @@ std::optional<Error> other_commit_error(const Context& context, Store& store, co
   suggested.approve.clear();
   suggested.rerun.clear();
   const CommandLine cancel{"cancel", options.run};
-  std::vector<Advice::Answer> answers{
+  std::vector<Answer> answers{
       {"to run this commit, end that run and then repeat the command" + new_run_repeats(state),
        {cancel}}};
   if (can_restart_safely(context.arguments, state, options.run)) {

@@ -237,10 +237,7 @@ class RecipeRestart {
     }
     if (refusal) {
       show_secret_names(context_, project_, row.id, state);
-      add_answer(*refusal, {"to restart anyway, first run",
-                            {CommandLine{"cancel", row.id}},
-                            Advice::Layout::beside,
-                            Advice::Ending::colon});
+      add_answer(*refusal, {"to restart anyway, first cancel it", {CommandLine{"cancel", row.id}}});
       throw Error(*refusal);
     }
     place_of(project_, store_, row);  // rejects a run whose project is gone
@@ -259,19 +256,19 @@ class RecipeRestart {
       return;
     }
     std::vector<std::string> names;
-    Advice::Answer renew{"to apply the change, move the old output away, and repeat this command"};
+    std::vector<std::string> moves;
     for (const std::filesystem::path& path : outdated.paths) {
       const std::string name = (path.has_filename() ? path : path.parent_path()).string();
       names.push_back(std::filesystem::path(name).lexically_proximate(options_.root).string());
-      renew.commands.emplace_back(
-          ShellLine{fmt::format("mv {} {}", shell_word(name), shell_word(name + "." + row.id))});
+      moves.push_back(fmt::format("mv {} {}", shell_word(name), shell_word(name + "." + row.id)));
     }
     throw answered_error(
         Code::unfinished_run,
         fmt::format("a new run would skip the commands that have created {}, although {}. Nothing "
                     "was changed",
                     listed_calls(names), outdated.cause),
-        {std::move(renew),
+        {{"to apply the change, move the old output away, and repeat this command",
+          shell_line(fmt::format("{}", fmt::join(moves, " && ")))},
          {"to keep it, cancel the run, and repeat this command", {CommandLine{"cancel", row.id}}}},
         Json{{"run", row.id}});
   }
@@ -285,9 +282,8 @@ class RecipeRestart {
     const auto shown = [](const std::string& flags) {
       return flags.empty() ? "no --profile or --on" : flags;
     };
-    std::vector<Advice::Answer> answers{
-        {"to replace it, repeat this command with " + shown(recorded)},
-        {"or first cancel it", {CommandLine{"cancel", row.id}}}};
+    std::vector<Answer> answers{{"to replace it, repeat this command with " + shown(recorded)},
+                                {"or first cancel it", {CommandLine{"cancel", row.id}}}};
     if (lock_.empty() || row.lock.empty()) {
       answers.insert(answers.begin(),
                      {"keep it, and start another", {fresh_start_command(invocation())}});
@@ -350,9 +346,7 @@ class RecipeRestart {
   }
 
   Error unconfirmed_error(const std::vector<std::string>& runs, bool has_once_calls) const {
-    constexpr std::size_t kCommandColumn = 18;
-    Advice advice{.answers = {{"to confirm, repeat this command at a terminal, or with --yes"}},
-                  .column = kCommandColumn};
+    Decision advice{.answers = {{"to confirm, repeat this command at a terminal, or with --yes"}}};
     for (const std::string& run : runs) {
       advice.answers.push_back({"or first cancel", {CommandLine{"cancel", run}}});
     }

@@ -114,7 +114,7 @@ std::string InputChange::text() const {
                             : is_new   ? "is new since"
                                        : "has changed since";
   if (cause == Cause::setup) {
-    return fmt::format("{} {} setup read it before {}", name, event, names);
+    return fmt::format("{} {} the recipe read it before {}", name, event, names);
   }
   if (cause == Cause::written) {
     return fmt::format("{} was deleted or reverted after {} wrote it", name, names);

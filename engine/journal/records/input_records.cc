@@ -7,6 +7,7 @@
 #include <iterator>
 #include <utility>
 
+#include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/records/kinds.h"
 
@@ -139,7 +140,11 @@ std::string listed_steps(const InputHistory::Steps& steps) {
   std::string text;
   for (std::size_t i = 0; i < std::min(steps.size(), kListedSteps); ++i) {
     text += i == 0 ? "" : ", ";
-    text += "\"" + steps[i]->path + "\"";
+    const std::string& path = steps[i]->path;
+    text +=
+        fmt::format("\"{}\"", steps[i]->kind == Kind::item
+                                  ? join_path(parent_path(path), unescape_key(last_segment(path)))
+                                  : path);
   }
   if (steps.size() > kListedSteps) {
     text += fmt::format(" and {} more", steps.size() - kListedSteps);

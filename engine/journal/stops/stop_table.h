@@ -58,7 +58,8 @@ enum class StopKind : std::uint8_t {
   ambiguous_root
 };
 
-struct StopAnswer {
+/// A cell of the table, from which an Answer is built.
+struct StopRemedy {
   /// engine/advice builds the commands of a conflict from these. `start_over` is --rerun or
   /// `rewind`, and `update_inputs` the same for all outdated steps. The error of a stop that is not
   /// a conflict has its `other` answers.
@@ -91,7 +92,7 @@ struct StopRow {
   Policy on_replay = Policy::none;
   bool is_about_finished_work = false;  ///< its question can name a step that has a result
   std::string_view condition{};         ///< for the reference
-  std::array<StopAnswer, 4> answers{};  ///< in the order in which they are suggested
+  std::array<StopRemedy, 4> answers{};  ///< in the order in which they are suggested
   /// How to change the recipe so that the conflict does not occur again.
   std::string_view prevention =
       "move the call into its own step, whose result is always kept, or set on_replay = 'reuse' or "

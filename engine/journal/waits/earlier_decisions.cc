@@ -13,6 +13,7 @@ namespace runbook {
 namespace {
 
 constexpr std::size_t kMostChangeLines = 40;
+constexpr std::size_t kMostDifferingLines = 8;  ///< of one value
 
 /// Adds the lines of `own` that `other` lacks.
 void add_unmatched_lines(std::vector<std::string>& lines, const char* label,
@@ -63,6 +64,9 @@ void add_shown_changes(std::vector<std::string>& lines, const std::string& name,
   add_unmatched_lines(lines, "  now  ", new_lines, old_lines);
   if (lines.size() == count) {
     lines.back() += " the order or the format has changed";
+  } else if (const std::size_t differing = lines.size() - count; differing > kMostDifferingLines) {
+    lines.resize(count);  // the question shows the whole new value
+    lines.back() += fmt::format(" {} lines differ; review all of it", differing);
   }
 }
 

@@ -46,13 +46,13 @@ Error target_error(Globals& globals, const std::string& name, const Json& record
     for (const Json& one : again) {
       reruns.push_back({"--rerun", one.get<std::string>()});
     }
-    Advice::Answer answer{"switch back to the original target, or redo the lost work",
-                          {CommandLine{"rewind", run, {{"--to", step.get<std::string>()}}}}};
+    Answer answer{"switch back to the original target, or redo the lost work",
+                  {CommandLine{"rewind", run, {{"--to", step.get<std::string>()}}}}};
     if (!reruns.empty()) {
       error.detail = {{"again", again}};
       answer = {"to repeat only the lost work", {CommandLine{"resume", run, reruns}}};
     }
-    set_advice(error, {.answers = {answer}});
+    set_decision(error, {.answers = {answer}});
   }
   return error;
 }

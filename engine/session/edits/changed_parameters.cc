@@ -14,13 +14,10 @@
 #include <variant>
 #include <vector>
 
-#include "engine/advice/answer_keys.h"
-#include "engine/advice/conflict_answers.h"
-#include "engine/advice/correction_answers.h"
+#include "engine/advice/decision.h"
 #include "engine/advice/input_answers.h"
 #include "engine/advice/invocation.h"
 #include "engine/advice/kept_steps.h"
-#include "engine/advice/offered_commands.h"
 #include "engine/advice/repeated_steps.h"
 #include "engine/advice/repeating_commands.h"
 #include "engine/advice/repetition_risks.h"
@@ -43,33 +40,20 @@
 namespace runbook {
 namespace {
 
-/// Returns the answer whose command repeats the invocation with the suggestion's options.
-Advice::Answer parameter_answer(const Invocation& invocation, AnswerKind kind,
-                                const Suggestion& suggestion) {
-  const std::string prompt = suggestion.shown_meaning();
-  std::string meaning = prompt;
-  meaning.front() = static_cast<char>(std::toupper(static_cast<unsigned char>(meaning.front())));
-  const CommandLine command{.command = "resume",
-                            .run = invocation.run,
-                            .options = suggestion.options,
-                            .preparation = suggestion.preparation,
-                            .needs_confirmation = suggestion.has("--from") && suggestion.is_choice};
-  return {.meaning = std::move(meaning),
-          .commands = {complete(command, invocation, CommandUse::repeat)},
-          .layout = Advice::Layout::below,
-          .kind = kind,
-          .prompt = prompt};
-}
-
-/// Sets the advice. The stored error of a cluster job lists the prompt's answers in its detail.
-void set_question(Error& error, Advice advice) {
-  for (const Advice::Answer& answer : advice.answers) {
-    if (answer.kind != AnswerKind::other) {
+/// Sets the decision. The stored error of a cluster job lists the prompt's answers in its detail.
+void set_question(Error& error, Decision decision) {
+  const bool has_recommendation = std::ranges::any_of(decision.answers, &Answer::is_recommended);
+  for (const Answer& answer : decision.answers) {
+    if (answer.key) {
       error.detail["answers"].push_back(
-          {{"label", answer_key(answer.kind).word}, {"meaning", answer.prompt}});
+          {{"label", key_label(*answer.key)}, {"meaning", answer.meaning}});
+      decision.is_choice = !has_recommendation;
     }
   }
-  set_advice(error, std::move(advice));
+  if (has_recommendation) {
+    error.detail["recommended"] = true;
+  }
+  set_decision(error, std::move(decision));
 }
 
 /// Returns the outermost finished steps in these paths that the command does not repeat anyway.
@@ -93,9 +77,9 @@ InputHistory::Steps kept_steps_in(const RunState& state, const RunOptions& optio
 }
 
 /// Adds what a new run repeats to the answer that starts over.
-void complete_start_over(const RunState& state, bool can_ask, Advice::Answer& answer) {
+void complete_start_over(const RunState& state, bool can_ask, Answer& answer) {
   answer.meaning += new_run_repeats(state);
-  auto& start = std::get<CommandLine>(answer.commands.back());
+  CommandLine& start = answer.command.value();
   start.needs_confirmation = has_option(start.options, "--restart") && confirms_new_run(state);
   start = confirmed(start, can_ask);
 }
@@ -113,7 +97,7 @@ void add_parameter_selection(const RunState& state, const std::set<std::string>&
   detail["selection"]["lines"] = list.lines(state, kRows);
   for (const CorrectionList::Entry& entry : list.entries) {
     Json steps = Json::array();
-    for (const Suggestion::Option& option : options_to_rerun(outdated, {entry.path})) {
+    for (const CommandLine::Option& option : options_to_rerun(outdated, entry.members)) {
       if (option.flag == "--rerun") {
         steps.push_back(option.step);
       }
@@ -129,65 +113,50 @@ struct ParameterUse {
   OtherCorrections others{};
 };
 
-/// Returns the answer that keeps all finished work, whichever correction has outdated it.
-Suggestion keeping_answer(const OtherCorrections& others, bool has_old_value) {
-  Suggestion keep{.meaning =
-                      "mixes both values: finished work keeps the old one, and only the "
-                      "remaining steps use the new one"};
-  if (others.state) {
-    keep.options = options_to_keep_work(*others.state);
-    if (!has_old_value) {
-      keep.meaning = "keeps the finished work and its old results, and continues";
-    }
-  }
-  return keep;
+/// Returns the options that keep all finished work, whichever correction has outdated it.
+CommandLine::Options keeping_options(const OtherCorrections& others) {
+  return others.state ? options_to_keep_work(*others.state) : CommandLine::Options();
 }
 
-void add_other_findings(const OtherCorrections& others, Advice& advice) {
+/// Returns the answer that continues with the new value, and repeats nothing.
+Answer keeping_answer(const Invocation& invocation, const OtherCorrections& others,
+                      bool has_old_value) {
+  const CommandLine command =
+      complete({"resume", invocation.run, keeping_options(others)}, invocation, CommandUse::repeat);
+  if (has_old_value) {
+    return {
+        "mixes both values: finished work keeps the old one, and only the remaining steps use the "
+        "new one",
+        command, PromptKey::reuse};
+  }
+  if (others.state) {
+    return {"keeps the finished work and its old results, and continues", command,
+            PromptKey::reuse};
+  }
+  return {.meaning = "continues with the new value",
+          .command = command,
+          .key = PromptKey::proceed,
+          .is_recommended = true};
+}
+
+void add_other_findings(const OtherCorrections& others, Decision& advice) {
   if (others.state) {
     advice.findings.push_back("Also, " + correction_heading(others.text) + ".");
   }
 }
 
-/// REQUIRES: the first of `answers` keeps the finished work.
-void prepend_answers(const RunState& state, const Invocation& invocation,
-                     const Suggestions& applying, std::vector<Advice::Answer>& answers,
-                     Json& detail) {
-  if (!applying.empty() && applying.front().is_recommended) {
-    detail["recommended"] = true;
-  }
-  const bool keeps_first = !applying.empty() && applying.front().repeats_calls;
-  auto position = std::next(answers.begin(), keeps_first ? 1 : 0);
-  for (const Suggestion& one : applying) {
-    const AnswerKind kind = answer_options(state, one).empty() ? AnswerKind::other
-                            : one.has("--from")                ? AnswerKind::from
-                                                               : AnswerKind::rerun;
-    if (one.rank == Suggestion::Rank::main || invocation.can_ask) {
-      position = std::next(answers.insert(position, parameter_answer(invocation, kind, one)));
-    }
-  }
-  if (!applying.empty() && !applying.front().is_recommended) {
-    const Suggestion status = status_suggestion(invocation.run);
-    answers.insert(answers.begin(), parameter_answer(invocation, AnswerKind::other, status));
-    answers.front().commands = {status.line()};
-  }
-}
-
 /// Only a rewind reaches all the steps that could not be compared, such as a handled failure.
-void add_applying_answers(const RunState& state, const Invocation& invocation,
-                          const ParameterUse& use, std::vector<Advice::Answer>& answers,
-                          Json& detail) {
-  const Suggestion resume{"resume", invocation.run};
+void add_parameter_answers(Decision& decision, const RunState& state, const Invocation& invocation,
+                           const ParameterUse& use) {
   const RunState& compared = use.others.state ? *use.others.state : state;
-  Suggestions applying;
   if (!use.unsure.empty() && is_permitted(state, RunCommand::rewind)) {
-    applying = {answer_from_step(state, resume, rewind_target(compared, use.all))};
+    add_applying_answers(decision, state, compared, invocation, rewind_target(compared, use.all));
   } else if (use.repair) {
-    applying = applying_answers(state, with_outdated_steps(compared, use.repair->steps), resume);
+    add_applying_answers(decision, state, with_outdated_steps(compared, use.repair->steps),
+                         invocation);
   } else if (use.others.state) {
-    applying = applying_answers(state, compared, resume);
+    add_applying_answers(decision, state, compared, invocation);
   }
-  prepend_answers(state, invocation, applying, answers, detail);
 }
 
 }  // namespace
@@ -211,19 +180,26 @@ void warn_of_work_with_old_value(PreparedRun& run, const RunOptions& options) {
   const InputHistory history(state);
   InputHistory::Steps kept;
   for (const CorrectionList::Entry& entry : list.entries) {
-    if (is_under_any(entry.path, decided) || !has_kept_output(state, history, entry.steps)) {
-      continue;
+    for (const std::string& member : entry.members) {
+      std::vector<std::string> steps = entry.steps;
+      std::erase_if(steps, [&member](const std::string& path) { return !is_under(path, member); });
+      if (is_under_any(member, decided) || !has_kept_output(state, history, steps)) {
+        continue;
+      }
+      for (const std::string& path : steps) {
+        kept.push_back(state.find_step(path));
+      }
+      const CommandLine rerun{.command = "resume",
+                              .run = options.run,
+                              .options = {{"--rerun", member}},
+                              .comment = entry.is_once ? "not idempotent" : ""};
+      const std::string text =
+          fmt::format("not repeated, so it may have the old value of {}. To repeat it: {}",
+                      fmt::join(names, ", "), line_text(rerun));
+      record_replay_warning(run.parts.journal,
+                            {.step = member, .kind = "changed_parameter", .call = {}, .text = text},
+                            0);
     }
-    for (const std::string& path : entry.steps) {
-      kept.push_back(state.find_step(path));
-    }
-    const Suggestion rerun = Suggestion{"resume", options.run}.with("--rerun", entry.path);
-    const std::string text = fmt::format(
-        "not repeated, so it may have the old value of {}. To repeat it: {}{}",
-        fmt::join(names, ", "), render_command(rerun), entry.is_once ? "  # not idempotent" : "");
-    record_replay_warning(
-        run.parts.journal,
-        {.step = entry.path, .kind = "changed_parameter", .call = {}, .text = text}, 0);
   }
   if (!kept.empty()) {
     run.parts.session.show(Notice::warning(
@@ -255,7 +231,7 @@ void explain_changed_parameters(PreparedRun& run, const RunOptions& options, Err
   const InputHistory::Steps unsure = kept_steps_in(state, options, compared.unreached);
   Invocation invocation = typed_invocation(allowed, header.parameters);
   invocation.can_ask = run.parts.session.settings.has_terminal;
-  Advice advice = *error.advice;
+  Decision advice = *error.decision;
   complete_start_over(state, invocation.can_ask, advice.answers.back());
   if (!used.empty()) {
     advice.findings.push_back(fmt::format(
@@ -272,15 +248,8 @@ void explain_changed_parameters(PreparedRun& run, const RunOptions& options, Err
     advice.findings = {"No kept step has used the old value."};
   }
   add_other_findings(use.others, advice);
-  std::vector<Advice::Answer> answers;
-  if (has_old_value || use.others.state) {
-    answers = {
-        parameter_answer(invocation, AnswerKind::reuse, keeping_answer(use.others, has_old_value))};
-  } else {
-    error.detail["recommended"] = true;
-    answers = {parameter_answer(invocation, AnswerKind::proceed,
-                                {.meaning = "continues with the new value"})};
-  }
+  advice.answers.insert(advice.answers.begin(),
+                        keeping_answer(invocation, use.others, has_old_value));
   if (!used.empty()) {
     use.repair = comparison.repair(users);
   }
@@ -295,8 +264,7 @@ void explain_changed_parameters(PreparedRun& run, const RunOptions& options, Err
       advice.findings.push_back(note);
     }
   }
-  add_applying_answers(state, invocation, use, answers, error.detail);
-  advice.answers.insert(advice.answers.begin(), answers.begin(), answers.end());
+  add_parameter_answers(advice, state, invocation, use);
   set_question(error, std::move(advice));
 }
 
@@ -316,7 +284,7 @@ void explain_changed_secrets(const PreparedRun& run, const RunOptions& options, 
       steps.push_back(&step);
     }
   }
-  Advice advice = *error.advice;
+  Decision advice = *error.decision;
   if (!steps.empty()) {
     const bool is_known = !state.old_rules.unrecorded_secrets.contains(steps.front()->started);
     const std::string finding =
@@ -327,27 +295,23 @@ void explain_changed_secrets(const PreparedRun& run, const RunOptions& options, 
   advice.findings.emplace_back("Anything that was created with the old value keeps it.");
   const bool offers_repetition =
       options.purpose == Purpose::run && !kept_steps_in(state, options, paths).empty();
-  Advice::Answer& accept = advice.answers.front();
+  Answer& accept = advice.answers.front();
   if (options.purpose == Purpose::run && session.settings.has_terminal) {
     error.detail["head"] = state.last;
-    accept.kind = AnswerKind::use_secret;
-    accept.prompt = fmt::format("if it was {}: continues, and keeps the finished work",
-                                offers_repetition ? "only rotated" : "rotated or corrected");
+    accept.key = PromptKey::reuse;
   }
   if (offers_repetition) {
     const OtherCorrections others = find_other_corrections(run, allowed);
     add_other_findings(others, advice);
     accept.meaning = "if it was only rotated, keep the finished work";
-    std::ranges::copy(keeping_answer(others, true).options,
-                      std::back_inserter(std::get<CommandLine>(accept.commands.front()).options));
+    std::ranges::copy(keeping_options(others), std::back_inserter(accept.command.value().options));
     if (options.rerun.empty() && options.from.empty()) {  // the answer with --rerun STEP
       advice.answers.erase(std::next(advice.answers.begin()));
     }
     Invocation invocation = invocation_of(allowed, options.run);
     invocation.can_ask = session.settings.has_terminal;
     const RunState outdated = with_outdated_steps(others.state ? *others.state : state, paths);
-    prepend_answers(state, invocation, applying_answers(state, outdated, {"resume", options.run}),
-                    advice.answers, error.detail);
+    add_applying_answers(advice, state, outdated, invocation);
   }
   set_question(error, std::move(advice));
 }

@@ -290,15 +290,18 @@ Sentence EditCheck::summary() {
   if (paths.empty()) {
     return {};
   }
-  EditRepair repair = comparison_->repair(std::move(paths));
-  const bool has_later_steps = !repair.complete.is_same_command(repair.command);
+  const EditRepair repair = comparison_->repair(std::move(paths));
+  const bool has_later_steps = repair.complete != repair.reruns;
+  CommandLine command{"resume", run_.parts.run_id};
   if (session_.dry_run != nullptr) {  // it has recorded none of its options
     const Invocation typed =
         typed_invocation(options_, run_.opened.file.header.value_or(Header()).parameters);
-    const CommandLine real = repeated_command(typed.without("--dry-run"));
-    repair.complete =
-        Suggestion{.command = real.command, .run = real.run, .options = real.options}.with(
-            repair.complete.options);
+    command = repeated_command(typed.without("--dry-run"));
+  }
+  for (const CommandLine::Option& option : repair.complete) {
+    if (std::ranges::count(command.options, option) == 0) {
+      command.options.push_back(option);
+    }
   }
   return format_sentence(
       "{}. {}{} To apply the change: {}", changes_text(changes),
@@ -306,7 +309,7 @@ Sentence EditCheck::summary() {
       has_later_steps ? " The following command also repeats the later steps; remove those that "
                         "must not run twice."
                       : "",
-      command_with_repeats(state, repair.complete));
+      command_with_repeats(state, command));
 }
 
 /// Returns whether there is a warning.

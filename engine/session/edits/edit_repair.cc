@@ -49,21 +49,14 @@ EditRepair StepComparison::repair(std::set<std::string> paths) {
   }
   const std::set<std::string> users = paths;
   const RunState outdated = with_outdated_steps(state_, paths);
-  const std::string& run = context_.parts.run_id;
-  const bool is_recommended =
-      std::ranges::any_of(answers_for_changed_inputs(outdated, run), &Suggestion::is_recommended);
   const auto rerun_paths = [&] {
-    Suggestion command{.command = "resume",
-                       .run = run,
-                       .options = options_to_rerun(outdated, {paths.begin(), paths.end()}),
-                       .is_recommended = is_recommended,
-                       .name = "--rerun"};
-    std::erase_if(command.options, [](const auto& option) { return option.flag != "--rerun"; });
-    return with_repeated_work(state_, std::move(command));
+    CommandLine::Options options = options_to_rerun(outdated, {paths.begin(), paths.end()});
+    std::erase_if(options, [](const auto& option) { return option.flag != "--rerun"; });
+    return options;
   };
   const auto reads = reads_for_gates(state_, restarted_steps(state_, rerun_paths()));
   paths.insert(reads.begin(), reads.end());
-  Suggestion command = rerun_paths();
+  CommandLine::Options reruns = rerun_paths();
   const OutdatedSteps work(outdated);
   if (work.has_consumers()) {  // otherwise they are the finished items of a corrected list
     const std::set<std::string_view> repeated(paths.begin(), paths.end());
@@ -73,7 +66,7 @@ EditRepair StepComparison::repair(std::set<std::string> paths) {
       }
     }
   }
-  return {std::move(command), correction_list(outdated), users, rerun_paths()};
+  return {std::move(reruns), correction_list(outdated), users, rerun_paths()};
 }
 
 }  // namespace runbook

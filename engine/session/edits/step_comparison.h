@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "engine/advice/correction_list.h"
-#include "engine/advice/suggestion.h"
+#include "engine/base/advice.h"
 #include "engine/journal/records/edited_values.h"
 #include "engine/session/edits/evaluation.h"
 #include "engine/session/run_options.h"
@@ -32,10 +32,10 @@ struct ComparedSteps {
 };
 
 struct EditRepair {
-  Suggestion command;
+  CommandLine::Options reruns;
   CorrectionList list;
-  std::set<std::string> steps;  ///< the given ones, and those that use their results
-  Suggestion complete;          ///< also repeats the later steps that may depend on the change
+  std::set<std::string> steps;    ///< the given ones, and those that use their results
+  CommandLine::Options complete;  ///< also repeats the later steps that may depend on the change
 };
 
 /// Returns a copy in which these steps have used an edited value, as input for engine/advice.

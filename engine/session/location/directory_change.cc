@@ -165,10 +165,8 @@ void DirectoryChange::check_sources() {
       fmt::format("run {} last ran in {}, and its recipe is different in this working "
                   "directory:\n  {}",
                   run_.opened.id, origin_, file_list(lines, "\n  ")),
-      {{"check out the version that the run used there, then",
-        {repeated_command(options_, run_.opened.id)},
-        Advice::Layout::beside,
-        Advice::Ending::colon},
+      {{"check out the version that the run used there, then continue",
+        {repeated_command(options_, run_.opened.id)}},
        {"or run this version, under the approvals already given",
         {repeated_command(options_, run_.opened.id, {{"--accept-changes"}})}}},
       Json{{"sources", names}, {"origin", origin_}});
@@ -200,9 +198,10 @@ void DirectoryChange::check_other_files() {
         fmt::format("The run last ran in {}. This checkout has uncommitted files of its own: {}.",
                     origin_, file_list(others, ", ")))};
     prompt.choices = {
-        {'c', "[c]ontinue", "the remaining steps may use them, under the approvals already given"},
-        {'x', "e[x]it", "change nothing"}};
-    if (ask_before_session(reporter_, std::move(prompt)) != "c") {
+        choice_of(PromptKey::proceed,
+                  "the remaining steps may use them, under the approvals already given"),
+        choice_of(PromptKey::leave, "change nothing")};
+    if (!is_key(ask_before_session(reporter_, std::move(prompt)), PromptKey::proceed)) {
       throw other_files_error(options_, others);
     }
   }

@@ -160,10 +160,8 @@ class ProjectMove {
     if (options_.purpose == Purpose::cancel || (is_guessed_ && !old_exists)) {
       return kept(obstacle);
     }
-    constexpr std::size_t kCommandColumn = 23;
-    Advice advice{.answers = {{"keep the old paths",
-                               {repeated_command(options_, options_.run, {{"--paths old"}})}}},
-                  .column = kCommandColumn};
+    Decision advice{.answers = {{"keep the old paths",
+                                 {repeated_command(options_, options_.run, {{"--paths old"}})}}}};
     if (affected.item == nullptr) {
       advice.answers.push_back(
           {"use the new location", {repeated_command(options_, options_.run, {{"--paths new"}})}});

@@ -84,10 +84,8 @@ class ResultRelocation {
           Code::target_changed,
           fmt::format("{}; {}, so the step would run again or be omitted",
                       project_move_text(options_, last.root), old_path_text(*item)),
-          {{fmt::format("move the project back to {}, then", last.root),
-            {repeated_command(at_old_root, run_)},
-            Advice::Layout::beside,
-            Advice::Ending::colon},
+          {{fmt::format("move the project back to {}, then continue", last.root),
+            {repeated_command(at_old_root, run_)}},
            {"or, only if the name comes from a parameter or a step's result, keep the old paths",
             {repeated_command(options_, run_, {{"--paths old"}})}}});
     }
@@ -195,8 +193,7 @@ class ResultRelocation {
   }
 
   [[noreturn]] void ask(const std::string& listed, const StepState* item) const {
-    constexpr std::size_t kCommandColumn = 29;
-    Advice advice{.column = kCommandColumn};
+    Decision advice;
     const auto offer = [&](const char* meaning, const char* option) {
       advice.answers.push_back({meaning, {repeated_command(options_, run_, {{option}})}});
     };

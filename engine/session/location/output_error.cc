@@ -37,19 +37,20 @@ std::string git_remedy(const OutputDifferences& found) {
 }
 
 /// Says how to get the run's work into this directory.
-Advice::Answer transfer_answer(const RunOptions& options, const RunState& state,
-                               const std::string& run, const OutputDifferences& found) {
+std::vector<Answer> transfer_answers(const RunOptions& options, const RunState& state,
+                                     const std::string& run, const OutputDifferences& found) {
   CommandLine next = repeated_command(options, run);
   next.preparation = git_remedy(found);
   if (!next.preparation.empty()) {
     const bool lacks_refs =
         std::ranges::count(found.missing, MissingWork::Kind::ref, &MissingWork::kind) > 0;
-    return {lacks_refs ? "if the remote has the run's commits and tags"
-                       : "give this checkout the run's Git state",
-            {next}};
+    return {Answer{lacks_refs ? "if the remote has the run's commits and tags"
+                              : "give this checkout the run's Git state",
+                   next}};
   }
   std::string remedy = "copy the files from " + found.origin;
-  std::optional<CommandLine> download;
+  bool needs_download = false;
+
   if (options.submission != 0) {
     remedy = "put the run's versions into your checkout, add them to Git or include:";
     next = {"resume", run, {{"--update"}}};
@@ -58,9 +59,9 @@ Advice::Answer transfer_answer(const RunOptions& options, const RunState& state,
   } else if (found.files.empty()) {
     remedy = "stash your own changes, or give the files the content that the run left";
   } else if (is_job_session(state.session)) {
-    remedy = "download the files with {}";
-    download = {"files", run, {{"--download"}}};
+    remedy = "download the files";
     next = repeated_command(options, run, {{"--here"}});
+    needs_download = true;
   } else if (is_ci_variable_set()) {
     remedy = "pass the files from the previous job to this one, for example as an artifact";
   }
@@ -74,18 +75,17 @@ Advice::Answer transfer_answer(const RunOptions& options, const RunState& state,
     const bool is_all = removed.size() == found.files.size() && found.missing.empty();
     remedy = fmt::format("delete {} from your checkout{}", file_list(removed, ", "),
                          is_all ? "" : " and " + remedy);
-    download = is_all ? std::nullopt : download;
+    needs_download = needs_download && !is_all;
   }
-  return {.meaning = remedy + ", then",
-          .commands = {next},
-          .ending = Advice::Ending::colon,
-          .mentioned = download};
+  if (needs_download) {
+    return {{remedy, CommandLine{"files", run, {{"--download"}}}}, {"then continue", next}};
+  }
+  return {Answer{remedy + ", then continue", next}};
 }
 
 /// Returns nothing if a few steps cannot repeat all of the work.
-std::optional<Advice::Answer> answer_with_reruns(const RunOptions& options, const RunState& state,
-                                                 const std::string& run,
-                                                 const OutputDifferences& found) {
+std::optional<Answer> answer_with_reruns(const RunOptions& options, const RunState& state,
+                                         const std::string& run, const OutputDifferences& found) {
   constexpr std::size_t kMostReruns = 10;
   std::vector<std::string> steps;
   std::vector<std::string> stale;  // a command would be skipped because they exist
@@ -109,8 +109,8 @@ std::optional<Advice::Answer> answer_with_reruns(const RunOptions& options, cons
   }
   CommandLine rerun = repeated_command(options, run, rerun_options(steps));
   rerun.preparation = found.revert_command;
-  rerun.comment = repeats_comment(state, rerun_suggestion(state, run, steps, {}));
-  return Advice::Answer{
+  rerun.comment = repeats_comment(state, rerun_options(steps));
+  return Answer{
       fmt::format(
           "or {}run only these steps again, which repeats all their once calls, including payments",
           stale.empty() ? "" : "remove " + file_list(stale, ", ") + " here and "),
@@ -153,8 +153,8 @@ Error output_error(const RunOptions& options, const RunState& state, const std::
       state.session_open
           ? "\nThe last session was killed, so its latest changes to the files may not be recorded."
           : "";
-  std::vector<Advice::Answer> answers{transfer_answer(options, state, run, found)};
-  if (std::optional<Advice::Answer> rerun = answer_with_reruns(options, state, run, found)) {
+  std::vector<Answer> answers = transfer_answers(options, state, run, found);
+  if (std::optional<Answer> rerun = answer_with_reruns(options, state, run, found)) {
     answers.push_back(std::move(*rerun));
   }
   answers.push_back({"or continue with the files as they are here",

@@ -68,10 +68,9 @@ Error uncommitted_error(const RunOptions& options, const std::string& message,
                         const std::string& stash) {
   CommandLine resume = repeated_command(options, options.run);
   resume.preparation = stash;
-  Advice::Answer remedy{"set your changes aside", {resume}};
+  Answer remedy{"set your changes aside", {resume}};
   if (stash.empty()) {
-    remedy.meaning = "resume there, or make the same changes here, then";
-    remedy.ending = Advice::Ending::colon;
+    remedy.meaning = "resume there, or make the same changes here, then continue";
   }
   return answered_error(
       Code::run_outdated, message,

@@ -74,10 +74,10 @@ std::string keys_text(const std::vector<std::string>& keys) {
 [[noreturn]] void stop_unmatched(const Session& session, const std::string& path,
                                  const std::string& problem) {
   const std::string& run = session.journal.run();
-  std::vector<Advice::Answer> answers{
+  std::vector<Answer> answers{
       {"correct the pattern", {CommandLine{"resume", run, {{"--limit PATTERN"}}}}}};
   if (has_limit_matched(session.state())) {
-    answers = {{"if this loop may be skipped, give it the option limit = 'optional', then",
+    answers = {{"if this loop may be skipped, give it the option limit = 'optional', then continue",
                 {CommandLine{"resume", run}}},
                {"or cancel the run", {CommandLine{"cancel", run}}}};
   }

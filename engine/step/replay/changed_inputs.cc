@@ -77,7 +77,7 @@ void find_outdated_tags(Session& session) {
   record_old_commit_tags(session, by_step);
   for (const auto& [step, tags] : by_step) {
     CommandLine rerun = command_with_repeats(
-        session.state(), Suggestion{"resume", session.journal.run()}.with("--rerun", step));
+        session.state(), CommandLine{"resume", session.journal.run(), {{"--rerun", step}}});
     rerun.preparation = fmt::format("git tag -d {}", fmt::join(tags, " "));
     const Sentence text =
         fmt::format(

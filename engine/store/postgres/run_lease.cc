@@ -107,13 +107,11 @@ void RunLease::require() const {
   const std::lock_guard lock(mutex_);
   const std::string cause =
       failure_.empty() ? grant_.url + " was unreachable, or this process was suspended" : failure_;
-  constexpr std::size_t kCommandColumn = 22;
   throw advised_error(
       Code::lease_lost,
       fmt::format("the lease on run {} was not renewed in time: {}", grant_.run, cause),
       {.answers = {{"check the connection", {CommandLine{"doctor"}}},
-                   {"then continue", {CommandLine{"resume", grant_.run}}}},
-       .column = kCommandColumn});
+                   {"then continue", {CommandLine{"resume", grant_.run}}}}});
 }
 
 void RunLease::wait_until_valid() const {

@@ -6,8 +6,8 @@
 #include <cctype>
 #include <utility>
 
-#include "engine/advice/offered_commands.h"
 #include "engine/advice/suggested_commands.h"
+#include "engine/base/advice_text.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/view/text_width.h"
 
@@ -151,42 +151,29 @@ void Card::say(std::string_view sentence) {
   }
 }
 
-void Card::next(const Suggestions& steps, const RunState& state, bool prints_all) {
-  if (steps.empty()) {
+void Card::next(const Decision& decision, bool prints_all) {
+  if (decision.answers.empty() && decision.text.empty()) {
     return;
   }
-  Suggestions printed = prints_all ? steps : printed_steps(steps);
-  if (most_commands_ != 0 && printed.size() > most_commands_) {
-    printed.resize(most_commands_);
+  begin_answers(decision.is_choice ? "Next: choose one." : "Next:");
+  if (!decision.text.empty()) {  // not wrapped, because it may contain commands
+    for (const std::string& line : wrapped(plain_text(sentence_text(decision.text)), 0)) {
+      text_ += "  " + line + "\n";
+    }
   }
-  begin_answers(must_choose(steps) ? "Next: choose one." : "Next:");
-  for (const Suggestion& step : printed) {
-    answer(step.shown_meaning() + ".", {state_option_.render(with_shown_steps(step, state))});
+  bool has_omitted = false;
+  for (const Answer& one : decision.answers) {
+    if (prints_all || !one.is_minor) {
+      answer(one);
+    } else {
+      has_omitted = true;
+    }
   }
-  if (const auto applying = std::ranges::find_if(printed, &Suggestion::applies_change);
-      applying != printed.end() && !applying->is_recommended) {
-    answer("To repeat only some steps, use --rerun STEP for each.", {});
-  }
-  const auto named =
-      std::ranges::find_if(steps, [](const auto& one) { return one.command != "run"; });
-  if (printed.size() < steps.size() && named != steps.end() && named->command != "status") {
-    text_ += fmt::format("More choices: {}\n", state_option_.render({"status", named->run}));
-  }
-}
-
-void Card::next_for_scripts(const Suggestions& steps, const RunState& state) {
-  close();
-  if (must_choose(steps)) {
-    say(kMustChoose);
-  }
-  const Suggestions printed = printed_steps(steps);
-  std::string_view lead = "Next:";
-  for (const Suggestion& step : printed) {
-    text_ += fmt::format("{:<7}{}  # {}\n", std::exchange(lead, {}),
-                         state_option_.render(with_shown_steps(step, state)), step.shown_meaning());
-  }
-  if (printed.size() < steps.size()) {
-    say("The status command lists more choices.");
+  const auto named = std::ranges::find_if(decision.answers, [](const Answer& one) {
+    return one.command && one.command->command != "run";
+  });
+  if (has_omitted && named != decision.answers.end() && named->command->command != "status") {
+    text_ += fmt::format("More choices: {}\n", state_option_.line({"status", named->command->run}));
   }
 }
 
@@ -195,42 +182,47 @@ void Card::begin_answers(std::string_view heading) {
   say(heading);
 }
 
-void Card::answer(std::string sentence, const std::vector<std::string>& commands,
-                  bool has_command) {
-  if (!sentence.empty()) {
+void Card::answer(Answer shown) {
+  if (std::string sentence = std::move(shown.meaning); !sentence.empty()) {
+    if (shown.command && !shown.command->comment.empty()) {
+      sentence += "; " + std::exchange(shown.command->comment, {});
+    }
     sentence.front() =
         static_cast<char>(std::toupper(static_cast<unsigned char>(sentence.front())));
-
-    for (const std::string& line : wrapped(sentence, has_command ? 0 : room_beside(2))) {
+    for (const std::string& line : wrapped(plain_text(sentence) + ".", room_beside(2))) {
       text_ += "  " + line + "\n";
     }
   }
-  for (const std::string& command : commands) {
-    text_ += "    " + paint(command, Color::strong, style_) + "\n";
+  if (shown.command) {
+    text_ += "    " + paint(plain_text(state_option_.line(*shown.command)), Color::strong, style_) +
+             "\n";
   }
 }
 
-std::size_t screen_rows(std::string_view text, std::size_t columns) {
-  std::size_t rows = 0;
-  for (const std::string& line : wrapped(text, 0)) {
-    rows += std::max<std::size_t>((text_columns(line) + columns - 1) / columns, 1);
+Decision with_typed_steps(Decision decision, const RunState& state) {
+  for (Answer& answer : decision.answers) {
+    if (answer.command) {
+      answer.command = with_shown_steps(*answer.command, state);
+    }
   }
-  return rows;
+  return decision;
 }
 
 std::string next_command_lines(std::string_view command) {
   return fmt::format("Next:\n    {}\n", command);
 }
 
-std::string next_lines(const Suggestions& steps, const RunState& state,
+std::string next_lines(const Decision& decision, const RunState& state,
                        const StateOption& state_option) {
-  if (steps.size() == 1) {
-    return next_command_lines(state_option.render(with_shown_steps(steps.front(), state)));
+  Decision shown = with_typed_steps(decision, state);
+  if (shown.answers.size() == 1) {
+    shown.answers.front().meaning.clear();
+    shown.is_choice = false;
   }
   const Style plain;
   Card card(plain, state_option);
-  card.next(steps, state);
-  return plain_text(card.take());
+  card.next(shown);
+  return card.take();
 }
 
 std::string kept_sentence(const RunState& state) {

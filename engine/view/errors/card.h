@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "engine/advice/next_commands.h"
 #include "engine/advice/suggested_commands.h"
+#include "engine/base/decision.h"
 #include "engine/base/error.h"
 #include "engine/view/style.h"
 
@@ -35,22 +35,14 @@ class Card {
   void line(std::string_view text);
   /// Adds a sentence below all that.
   void say(std::string_view sentence);
-  /// Adds "Next:" and the printed_steps() among these, or all of them. If it omits any, a last line
-  /// names the command that lists them.
-  void next(const Suggestions& steps, const RunState& state, bool prints_all = false);
-  /// Adds the same with one line for each command. The first is on the line of "Next:".
-  void next_for_scripts(const Suggestions& steps, const RunState& state);
+  /// Adds "Next:" and the answers. Unless it `prints_all`, it omits the minor ones, and names the
+  /// command that lists them.
+  void next(const Decision& decision, bool prints_all = false);
   /// Adds a heading such as "Next:" directly below the blocks.
   void begin_answers(std::string_view heading);
-  /// Adds a sentence below that heading, and its commands, which are never wrapped.
-  /// Nor is a sentence that `has_command`.
-  void answer(std::string sentence, const std::vector<std::string>& commands,
-              bool has_command = false);
-
   /// Ends each later name's blocks with an ellipsis after this many rows; 0: no limit.
   /// REQUIRES: a width of at least 60.
   void limit_blocks(std::size_t rows) { most_rows_ = rows; }
-  void limit_commands(std::size_t count) { most_commands_ = count; }
   /// Returns whether limit_blocks() has omitted text.
   bool is_shortened() const { return is_shortened_; }
 
@@ -65,23 +57,25 @@ class Card {
   void framed(std::string_view line);
   void row(std::string_view name, std::string_view text);
   std::string shortened(const std::string& line);
+  void answer(Answer shown);
   void close();
 
   const Style& style_;
   const StateOption& state_option_;
   std::string text_;
   bool open_ = false;  ///< blocks may follow
-  std::size_t most_rows_ = 0, most_commands_ = 0;
+  std::size_t most_rows_ = 0;
   std::size_t block_rows_ = 0;  ///< since the last name
   bool is_shortened_ = false;
 };
 
-/// Returns the number of rows that the text takes on a screen.
-std::size_t screen_rows(std::string_view text, std::size_t columns = 80);
+/// Applies with_shown_steps() to each command.
+Decision with_typed_steps(Decision decision, const RunState& state);
+
 /// Returns "Next:", and the command below it.
 std::string next_command_lines(std::string_view command);
 /// Returns "Next:" and the commands, without a card. A single command has no explanation.
-std::string next_lines(const Suggestions& steps, const RunState& state,
+std::string next_lines(const Decision& decision, const RunState& state,
                        const StateOption& state_option);
 /// Returns "3 steps are done and kept. State saved.", or that none is done yet.
 std::string kept_sentence(const RunState& state);

@@ -10,7 +10,9 @@
 #include "engine/advice/conflict_answers.h"
 #include "engine/advice/gate_evidence.h"
 #include "engine/advice/input_answers.h"
+#include "engine/advice/invocation.h"
 #include "engine/advice/run_warnings.h"
+#include "engine/base/advice_text.h"
 #include "engine/base/duration.h"
 #include "engine/base/text/markdown_text.h"
 #include "engine/base/text/value_outline.h"
@@ -169,51 +171,51 @@ void add_suspended_waits(Card& card, const CardFacts& facts) {
   }
 }
 
+void add_findings(Card& card, const Decision& decision) {
+  for (const std::string& finding : decision.findings) {
+    card.line(plain_text(finding));
+  }
+  for (const std::string& note : decision.notes) {
+    card.block("note", plain_text(note));
+  }
+}
+
 void add_rollback_notes(Card& card, const CardFacts& facts) {
   for (const Rollback& rollback : open_rollbacks(facts.state)) {
     card.block("note", rollback.text());
   }
 }
 
-/// The list of steps gets the rows that the answers leave on a small screen.
 std::string correction_card(const CardFacts& facts, const std::vector<OpenConflict>& conflicts,
-                            Suggestions steps, const Style& style) {
-  constexpr std::size_t kScreenRows = 29;
-  const CorrectionList list = correction_list(facts.state);
+                            const Decision& decision, const Style& style) {
   std::string title;
   for (const OpenConflict& conflict : conflicts) {
     title += (title.empty() ? "" : "; ") + conflict.shown_text();
   }
-  const auto applying = std::ranges::find(steps, true, &Suggestion::applies_change);
-  const bool is_applying_first = applying != steps.end();
-  const auto render = [&](const std::vector<std::string>& lines) {
-    Card card(style, facts.state_option);
-    card.head(facts.error.code, Color::wait, correction_heading(title));
-    if (!conflicts.front().details.empty()) {
-      card.line(conflicts.front().details);
-    }
-    for (const std::string& line : lines) {
-      card.line(line);
-    }
-    for (const std::string& note : is_applying_first ? list.notes : list.all_notes()) {
-      card.line(note);
-    }
-    add_open_calls(card, facts, {});
-    add_rollback_notes(card, facts);
-    add_commands(card, facts, steps);
-    return card.take();
-  };
-  if (is_applying_first && !list.has_entries_unnamed_by(*applying)) {
-    return render({});
+  Card card(style, facts.state_option);
+  card.head(facts.error.code, Color::wait, correction_heading(title));
+  if (!conflicts.front().details.empty()) {
+    card.line(conflicts.front().details);
   }
-  // With many outdated steps, `status` alone has the long --rerun that --from can replace.
-  const auto from = std::ranges::find(steps, "--from", &Suggestion::name);
-  if (!is_applying_first && from != steps.end() && from - steps.begin() > 1 &&
-      screen_rows(render({})) + 2 > kScreenRows) {
-    std::prev(from)->rank = Suggestion::Rank::unlisted;
+  add_findings(card, decision);
+  add_open_calls(card, facts, {});
+  add_rollback_notes(card, facts);
+  add_answers(card, facts, decision);
+  return card.take();
+}
+
+/// A hint that exists only as text is prose.
+Decision decision_in_error(const Error& error) {
+  const Decision* decision = current_decision(error);
+  return decision != nullptr ? *decision : Decision{.text = hint_sentence(error)};
+}
+
+void add_rejection(Card& card, const Error& error, const Decision& decision) {
+  card.head(error.code, Color::wait, error.message);
+  if (const std::string site = site_of(error.detail, nullptr); !site.empty()) {
+    card.exact("at", site);
   }
-  const std::size_t free_rows = kScreenRows - std::min(screen_rows(render({})), kScreenRows);
-  return render(free_rows < 2 ? std::vector<std::string>() : list.lines(facts.state, free_rows));
+  add_findings(card, decision);
 }
 
 }  // namespace
@@ -246,15 +248,12 @@ std::string unknown_card(const CardFacts& facts, const Style& style) {
   card.say(kept_sentence(facts.state) +
            (facts.state.cancel ? " The run will end once the call can no longer take effect."
                                : " Check whether the call took effect, then record the outcome."));
-  Suggestions steps = next_steps(facts.state, facts.run, facts.phase, facts.now);
-  // The first command looks like a default, and no mark is safe without a check.
-  if (step != nullptr && must_choose(steps) && steps.front().command == "mark") {
-    const char* meaning =
-        "check this and the affected system first: a wrong mark repeats or omits work";
-    steps.insert(steps.begin(),
-                 {log_of(facts, step).empty() ? "show" : "logs", facts.run, meaning, step->path});
+  DecisionFacts known = decision_facts(facts);
+  if (step != nullptr) {
+    known.inspection =
+        CommandLine{log_of(facts, step).empty() ? "show" : "logs", facts.run, {}, step->path};
   }
-  add_commands(card, facts, steps);
+  add_answers(card, facts, decision_of(facts.state, known));
   return card.take();
 }
 
@@ -291,20 +290,17 @@ std::string waiting_card(const CardFacts& facts, const Style& style,
       is_suspended
           ? "The run is saved. Nothing checks the condition until you resume it."
           : "The run is saved, so you can close this terminal and answer later from any terminal.");
-  add_next_steps(card, facts);
+  add_answers(card, facts, decision_of(facts.state, decision_facts(facts)));
   return card.take();
 }
 
 std::string conflict_card(const CardFacts& facts, const std::vector<OpenConflict>& conflicts,
                           const Style& style) {
-  const bool is_open = !unanswered_conflicts(facts.state).empty();  // not cancelled or marked since
-  const Suggestions steps =
-      card_steps(facts, is_open ? steps_for_conflicts(facts.state, facts.run, conflicts)
-                                : next_steps(facts.state, facts.run, facts.phase, facts.now));
-  if (std::ranges::all_of(conflicts, [&facts](const OpenConflict& one) {
-        return asks_about_correction(facts.state, one);
-      })) {
-    return correction_card(facts, conflicts, steps, style);
+  DecisionFacts known = decision_facts(facts);
+  known.conflicts = conflicts;
+  const Decision decision = decision_of(facts.state, known);
+  if (asks_about_corrections(facts.state, conflicts)) {
+    return correction_card(facts, conflicts, decision, style);
   }
   Card card(style, facts.state_option);
   const char* title = "";
@@ -336,7 +332,7 @@ std::string conflict_card(const CardFacts& facts, const std::vector<OpenConflict
   if (conflicts.size() > 1) {
     card.say("You can give each step another option.");
   }
-  add_commands(card, facts, steps);
+  add_answers(card, facts, decision);
   return card.take();
 }
 
@@ -356,6 +352,36 @@ std::string correction_section(const RunState& state) {
     text += "  " + note + "\n";
   }
   return "\nChanges\n" + text;
+}
+
+bool is_stop_error(const Error& error) {
+  const int exit = code_info(error.code).exit;
+  return exit >= 10 && exit <= 12;
+}
+
+std::string stop_findings(const Error& error, const Style& style, const std::string& heading) {
+  const StateOption none;
+  Card card(style, none);
+  add_rejection(card, error, decision_in_error(error));
+  card.begin_answers(heading);
+  return card.take();
+}
+
+std::string rejection_card(const Error& error, const Style& style, const StateOption& state_option,
+                           bool can_ask, bool has_findings) {
+  Decision decision = decision_in_error(error);
+  decision.text = state_option.shown(decision.text);
+  for (Answer& answer : decision.answers) {
+    if (answer.command) {
+      answer.command = confirmed(*answer.command, can_ask);
+    }
+  }
+  Card card(style, state_option);
+  if (has_findings) {
+    add_rejection(card, error, decision);
+  }
+  card.next(decision, true);
+  return card.take();
 }
 
 }  // namespace runbook

@@ -25,4 +25,12 @@ std::string conflict_card(const CardFacts& facts, const std::vector<OpenConflict
 /// Returns all changes and steps of an open question about a correction, for `status`.
 std::string correction_section(const RunState& state);
 
+/// Returns whether the error needs an operator's decision: its exit code is 10, 11 or 12.
+bool is_stop_error(const Error& error);
+/// Returns the message and the findings of an error that has rejected a session, above `heading`.
+std::string stop_findings(const Error& error, const Style& style, const std::string& heading);
+/// Returns the same, and the answers. Unless `can_ask`, their commands have the --yes they need.
+std::string rejection_card(const Error& error, const Style& style, const StateOption& state_option,
+                           bool can_ask, bool has_findings = true);
+
 }  // namespace runbook

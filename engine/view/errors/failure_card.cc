@@ -11,10 +11,8 @@
 #include "engine/advice/command_scanner.h"
 #include "engine/advice/decision_commands.h"
 #include "engine/advice/next_commands.h"
-#include "engine/advice/offered_commands.h"
 #include "engine/advice/repeating_commands.h"
 #include "engine/advice/suggested_commands.h"
-#include "engine/advice/text_hints.h"
 #include "engine/base/advice_text.h"
 #include "engine/base/path.h"
 #include "engine/base/text/first_line.h"
@@ -136,7 +134,7 @@ void add_resume_notes(Card& card, const CardFacts& facts, bool is_partly_done) {
              "a resume would repeat these finished changes, which may revert the step's later "
              "work. If they are still in place (not rolled back), you can skip them, and keep the "
              "earlier results of the step's reads, with --reuse " +
-                 shell_word(shown_step(facts.state, facts.error.path)));
+                 shell_word(typed_step(facts.state, facts.error.path)));
   for (std::size_t i = 0; i < std::min(calls.size(), kNamedCalls); ++i) {
     card.exact("", value_text(calls[i]));
   }
@@ -148,7 +146,10 @@ void add_resume_notes(Card& card, const CardFacts& facts, bool is_partly_done) {
 /// Returns whether the hint would only repeat the message, the log's row or the next commands.
 bool has_redundant_hint(const Error& error) {
   const bool is_default = has_default_hint(error);
-  return error.hint.empty() || error.code == Code::items_tolerated || points_to_output(error) ||
+  const bool points_to_output =
+      error.code == Code::process_failed && (error.hint.starts_with(code_info(error.code).hint) ||
+                                             error.hint.starts_with("see the last lines"));
+  return error.hint.empty() || error.code == Code::items_tolerated || points_to_output ||
          (is_default && (error.code == Code::recipe_failed || error.code == Code::gate_denied ||
                          error.code == Code::run_stopped));
 }
@@ -159,10 +160,6 @@ void add_failed_line(Card& card, const Error& error) {
   if (!line.empty() && error.message.find("[[" + line + " …") == std::string::npos) {
     card.exact("line", line);
   }
-}
-
-Suggestions steps_of_card(const CardFacts& facts) {
-  return card_steps(facts, next_steps(facts.state, facts.run, facts.phase, facts.now));
 }
 
 std::string failure_title(const CardFacts& facts, const StepState* step) {
@@ -186,14 +183,14 @@ void add_calling_step(Card& card, const CardFacts& facts, const StepState* step)
 
 /// Adds the heading and the blocks, each in at most `rows` rows; 0: no limit.
 void add_failure(Card& card, const CardFacts& facts, const std::vector<std::string>& output,
-                 const Suggestions& steps, std::size_t rows) {
+                 const Decision& decision, std::size_t rows) {
   const Error& error = facts.error;
   const StepState* step = facts.state.find_step(error.path);
   card.head(error.code, Color::bad, failure_title(facts, step));
   card.limit_blocks(std::min<std::size_t>(rows, 1));
   add_site(card, facts, step);
   const bool is_full_report = rows == 0 && !facts.is_for_scripts;
-  if (is_full_report) {
+  if (!facts.is_for_scripts) {
     add_calling_step(card, facts, step);
   }
   card.limit_blocks(rows);
@@ -207,7 +204,8 @@ void add_failure(Card& card, const CardFacts& facts, const std::vector<std::stri
   if (step != nullptr && !is_ended_next(facts.state, error.to_json())) {
     add_resume_notes(card, facts, partly_done_call(facts.state, *step) != nullptr);
   }
-  add_next_session(card, facts, !steps.empty() && steps.front().repeats_failed_command);
+  add_next_session(card, facts,
+                   !decision.answers.empty() && decision.answers.front().repeats_failed_command);
   if (!has_redundant_hint(error)) {
     card.limit_blocks(commands_in(error.hint).empty() ? rows : 0);  // half a command is dangerous
     card.block("hint", facts.state_option.put_into(error.hint));
@@ -295,22 +293,16 @@ void add_open_calls(Card& card, const CardFacts& facts, std::string_view except)
   }
 }
 
-Suggestions card_steps(const CardFacts& facts, Suggestions steps) {
-  return facts.is_for_scripts
-             ? unattended_steps(facts.state, std::move(steps))
-             : offered_steps(facts.state, facts.run, std::move(steps), !facts.can_ask);
+DecisionFacts decision_facts(const CardFacts& facts) {
+  return {.run = facts.run,
+          .phase = facts.phase,
+          .now = facts.now,
+          .can_ask = facts.can_ask,
+          .is_for_scripts = facts.is_for_scripts};
 }
 
-void add_commands(Card& card, const CardFacts& facts, const Suggestions& steps) {
-  if (facts.is_for_scripts) {
-    card.next_for_scripts(steps, facts.state);
-  } else {
-    card.next(steps, facts.state);
-  }
-}
-
-void add_next_steps(Card& card, const CardFacts& facts) {
-  add_commands(card, facts, steps_of_card(facts));
+void add_answers(Card& card, const CardFacts& facts, const Decision& decision) {
+  card.next(with_typed_steps(decision, facts.state));
 }
 
 void add_next_session(Card& card, const CardFacts& facts, bool omits_failed_command) {
@@ -350,51 +342,37 @@ std::string failure_section(const CardFacts& facts) {
 }
 
 std::string failure_card(const CardFacts& facts, const Style& style, bool is_brief) {
-  constexpr std::size_t kReportRows = 16;  // with the empty line above it, but no output
-  constexpr std::size_t kLongestBlock = 8;
+  constexpr std::size_t kBlockRows = 4;
+  constexpr std::size_t kOutputRows = 8;
+  constexpr std::size_t kMargin = 16;  // at least that of a block
   const Error& error = facts.error;
   const StepState* step = facts.state.find_step(error.path);
   const std::string log = log_of(facts, step);
-  const std::vector<std::string> output = failure_output_lines(error.detail, log);
-  const Suggestions steps =
-      is_ended_next(facts.state, error.to_json()) ? Suggestions() : steps_of_card(facts);
-  const Suggestions looks = look_commands(facts.state, facts.run, facts.phase);
-  const auto render = [&](const std::vector<std::string>& quoted, std::size_t rows) {
-    Card card(style, facts.state_option);
-    add_failure(card, facts, quoted, steps, rows > kLongestBlock ? 0 : rows);
-    if (!looks.empty() && (step == nullptr || !log.empty() || !output.empty())) {
-      card.exact("log", facts.state_option.render(with_shown_steps(looks.front(), facts.state)));
-    } else if (!card.is_shortened()) {
-      card.exact("more", "runbook explain " + code_text(error.code));
-    }
-    if (card.is_shortened()) {
-      card.exact("in full",
-                 facts.state_option.render(Suggestion{"status", facts.run}.with("--all")));
-    }
-    card.limit_commands(rows == 0 || must_choose(steps) ? 0 : std::min<std::size_t>(rows, 2));
-    add_commands(card, facts, steps);
-    return card.take();
-  };
-  const auto render_brief = [&](std::size_t rows) {
-    constexpr std::size_t kOutputRows = 8;
-    constexpr std::size_t kMargin = 16;  // at least that of a block
+  std::vector<std::string> output = failure_output_lines(error.detail, log);
+  const bool has_output = !log.empty() || !output.empty();
+  const Decision decision = is_ended_next(facts.state, error.to_json())
+                                ? Decision()
+                                : decision_of(facts.state, decision_facts(facts));
+  const bool shortens = is_brief && style.width >= 80 && !decision.answers.empty();
+  if (shortens) {
     const bool has_whole_message =
-        rows == 0 || wrapped(error.message, style.width - kMargin).size() <= rows;
-    return render(brief_output(output, has_whole_message ? error.message : std::string(),
-                               kOutputRows, style.width - 4),
-                  rows);
-  };
-  // The third command goes first, then the ends of the longest blocks, and last the second command.
-  const bool can_shorten = is_brief && style.width >= 80 && !steps.empty();
-  for (std::size_t rows = 0; can_shorten; rows = rows == 0 ? kLongestBlock + 1 : rows - 1) {
-    if (screen_rows(render({}, rows), style.width) <= kReportRows) {
-      return render_brief(rows);
-    }
-    if (rows == 1) {  // the choices or the hint's commands are too long, so keep the text readable
-      return render_brief(3);
-    }
+        wrapped(error.message, style.width - kMargin).size() <= kBlockRows;
+    output = brief_output(output, has_whole_message ? error.message : std::string(), kOutputRows,
+                          style.width - 4);
   }
-  return render(output, 0);
+  Card card(style, facts.state_option);
+  add_failure(card, facts, output, decision, shortens ? kBlockRows : 0);
+  const std::vector<CommandLine> looks = look_commands(facts.state, facts.run, facts.phase);
+  if (!looks.empty() && (step == nullptr || has_output)) {
+    card.exact("log", facts.state_option.line(with_shown_steps(looks.front(), facts.state)));
+  } else if (!card.is_shortened()) {
+    card.exact("more", "runbook explain " + code_text(error.code));
+  }
+  if (card.is_shortened()) {
+    card.exact("in full", facts.state_option.line({"status", facts.run, {{"--all"}}}));
+  }
+  add_answers(card, facts, decision);
+  return card.take();
 }
 
 }  // namespace runbook

@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "engine/advice/decision.h"
 #include "engine/base/error.h"
 #include "engine/journal/run_state.h"
 #include "engine/view/errors/card.h"
@@ -45,11 +46,9 @@ void add_open_calls(Card& card, const CardFacts& facts, std::string_view except)
 std::string log_of(const CardFacts& facts, const StepState* step);
 /// Returns a list of arguments as a command line, or the first line of a script.
 std::string failed_command_text(const Json& command);
-/// Returns the commands as the card offers them.
-Suggestions card_steps(const CardFacts& facts, Suggestions steps);
-void add_commands(Card& card, const CardFacts& facts, const Suggestions& steps);
-/// Adds the commands that can continue or end the run.
-void add_next_steps(Card& card, const CardFacts& facts);
+/// Returns what decision_of() needs for the card.
+DecisionFacts decision_facts(const CardFacts& facts);
+void add_answers(Card& card, const CardFacts& facts, const Decision& decision);
 /// Adds what a resume will trust and repeat.
 void add_next_session(Card& card, const CardFacts& facts, bool omits_failed_command = false);
 

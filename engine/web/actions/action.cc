@@ -6,8 +6,7 @@
 #include <string_view>
 #include <utility>
 
-#include "engine/advice/conflict_answers.h"
-#include "engine/advice/correction_answers.h"
+#include "engine/advice/decision.h"
 #include "engine/advice/input_answers.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/base/text/utf8.h"
@@ -211,13 +210,13 @@ class RunActionReader {
     add_continuation(step.path);
   }
 
-  std::vector<Suggestion::Option> chosen_options(const OpenConflict& conflict,
-                                                 const std::string& field) {
+  CommandLine::Options chosen_options(const OpenConflict& conflict, const std::string& field) {
     std::vector<std::string> selected;
     const CorrectionList list = correction_list(run_.state);
     for (std::size_t i = 0; i < list.entries.size(); ++i) {
       if (form_.has(field + "." + std::to_string(i + 1))) {
-        selected.push_back(list.entries[i].path);
+        const std::vector<std::string>& members = list.entries[i].members;
+        selected.insert(selected.end(), members.begin(), members.end());
       }
     }
     if (selected.empty() == (form_.text(field) == "select")) {
@@ -232,13 +231,12 @@ class RunActionReader {
       return {};
     }
     // The answers as the form has described them.
-    const Suggestions answers =
-        with_change_applied_first(run_.state, conflict_answers(run_.state, run_.id, conflict));
-    const auto answer = std::ranges::find(answers, form_.text(field), answer_name);
-    if (answer == answers.end() || answer_options(run_.state, *answer).empty()) {
-      reject(400, "the conflict has no such answer");
+    for (const Answer& answer : decision_of(run_.state, run_.id, conflict).answers) {
+      if (answer.key && answer_id(answer) == form_.text(field)) {
+        return answering_options(answer);
+      }
     }
-    return answer_options(run_.state, *answer);
+    reject(400, "the conflict has no such answer");
   }
 
   void add_conflict_answers() {
@@ -246,7 +244,7 @@ class RunActionReader {
     for (const OpenConflict& conflict : unanswered_conflicts(run_.state)) {
       const std::string field =
           "c." + std::to_string(run_.state.find_step(conflict.step)->index + 1);
-      for (const Suggestion::Option& option : chosen_options(conflict, field)) {
+      for (const CommandLine::Option& option : chosen_options(conflict, field)) {
         if (option.flag != "--from" || !std::exchange(rewinds, true)) {
           command().add_option(option.flag, option.step, run_.text.line(option.step));
         }

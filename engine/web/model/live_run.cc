@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/advice/decision.h"
 #include "engine/advice/next_commands.h"
 #include "engine/base/error.h"
 #include "engine/base/path.h"
@@ -37,7 +38,7 @@ void remove_repaired_errors(RunView& run) {
   }
   if (removed > 0 && report.errors.empty() && report.state != "waiting") {
     report.headline = "Waiting for a resume";
-    set_next_commands(report, steps_after_repair(run.state, run.id), run.facts, run.text);
+    set_next_commands(report, decision_after_repair(run.state, run.id), run.facts, run.text);
   }
 }
 

@@ -7,21 +7,23 @@
 #include <vector>
 
 #include "engine/advice/conflict_answers.h"
-#include "engine/advice/correction_answers.h"
+#include "engine/advice/decision.h"
 #include "engine/advice/input_answers.h"
-#include "engine/advice/next_commands.h"
 #include "engine/web/pages/form_fields.h"
 
 namespace runbook::web {
 namespace {
 
 /// Returns "Reuse" for --reuse.
-std::string conflict_answer_label(const Suggestion& answer) {
-  if (answer.has("--from")) {
+std::string conflict_answer_label(const Answer& answer) {
+  if (answer.key == PromptKey::from) {
     return "Apply the change";
   }
-  std::string label = answer_name(answer).substr(answer.command == "resume" ? 2 : 0);
-  std::ranges::replace(label, '-', ' ');
+  if (answer.key == PromptKey::begin) {
+    return "Start over";
+  }
+  const std::string_view id = answer_id(answer);
+  std::string label(id.substr(id.find_first_not_of('-')));
   label.front() = static_cast<char>(std::toupper(label.front()));
   return label;
 }
@@ -51,15 +53,14 @@ Html selection_fields(const RunView& run, const std::string& name) {
 
 Html conflict_buttons(const RunView& run, const StepState& step, const OpenConflict& conflict) {
   Html buttons;
-  for (const Suggestion& answer :
-       with_change_applied_first(run.state, conflict_answers(run.state, run.id, conflict))) {
-    if (answer_options(run.state, answer).empty()) {
+  for (const Answer& answer : decision_of(run.state, run.id, conflict).answers) {
+    if (!answer.key) {
       continue;
     }
     const std::string form =
         page_link({}, {{"run", run.id},
                        {"action", "resume"},
-                       {"c." + std::to_string(step.index + 1), answer_name(answer)}});
+                       {"c." + std::to_string(step.index + 1), std::string(answer_id(answer))}});
     buttons += html(R"(<button type="button" class="{}" data-form="{}">{}…</button>)",
                     {answer.is_recommended ? "primary" : "", form, conflict_answer_label(answer)});
   }
@@ -74,29 +75,24 @@ Html conflict_fields(const Site& site, Store& store, const RunView& run, const F
     const std::string name = "c." + std::to_string(run.state.find_step(conflict.step)->index + 1);
     Html choices;
     Html commands;
-    const Suggestions answers =
-        with_change_applied_first(run.state, conflict_answers(run.state, run.id, conflict));
-    for (const Suggestion& answer : answers) {
-      if (answer.command == "cancel" && asks_about_correction(run.state, conflict)) {
-        continue;  // it is no answer, and the page has its button
-      }
-      const std::string text =
-          answer.preparation.empty() ? answer.answer_meaning() : answer.shown_meaning();
-      const std::string meaning = run.text.line(text, 2000);
-      if (answer_options(run.state, answer).empty()) {
+    const Decision decision = decision_of(run.state, run.id, conflict);
+    for (const Answer& answer : decision.answers) {
+      const std::string meaning = run.text.line(answer.meaning, 2000);
+      if (!answer.key) {
         commands += html("<p>On the command line ({}):<br><code>{}</code></p>",
-                         {meaning, run.text.line(site.state_option.render(answer))});
+                         {meaning, run.text.line(site.state_option.line(answer.command.value()))});
         continue;
       }
       choices += html(
           R"(<label class="choice"><input type="radio" name="{}" value="{}" {}><span><b>{}</b> {}.</span></label>)",
-          {name, answer_name(answer), query.text(name) == answer_name(answer) ? "checked" : "",
+          {name, std::string(answer_id(answer)),
+           query.text(name) == std::string(answer_id(answer)) ? "checked" : "",
            conflict_answer_label(answer), meaning});
     }
     fields += html(R"(<fieldset><legend>Conflict in {}</legend><p>{}</p>{}{}{}{}{}</fieldset>)",
                    {run.step_name(conflict.step), run.text.block(conflict.shown_text()),
                     html_if("<pre>{}</pre>", run.text.block(conflict.details)),
-                    html_if("<p>{}</p>", must_choose(answers) ? kMustChoose : ""), choices,
+                    html_if("<p>{}</p>", decision.is_choice ? kMustChoose : ""), choices,
                     asks_about_correction(run.state, conflict)
                         ? selection_fields(run, name)
                         : html(R"(<p class="muted">To fix the recipe, {}.</p>)",

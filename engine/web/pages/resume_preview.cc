@@ -8,10 +8,8 @@
 #include <variant>
 #include <vector>
 
-#include "engine/advice/conflict_answers.h"
-#include "engine/advice/correction_answers.h"
+#include "engine/advice/decision.h"
 #include "engine/advice/decision_commands.h"
-#include "engine/advice/input_answers.h"
 #include "engine/advice/repeating_commands.h"
 #include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/next_action.h"
@@ -40,10 +38,9 @@ runbook::Action action_on_resume(const RunState& state, const StepState& step) {
 std::set<std::string> steps_of_answers(const RunView& run) {
   std::set<std::string> steps;
   for (const OpenConflict& conflict : unanswered_conflicts(run.state)) {
-    for (const Suggestion& answer :
-         with_change_applied_first(run.state, conflict_answers(run.state, run.id, conflict))) {
+    for (const Answer& answer : decision_of(run.state, run.id, conflict).answers) {
       const std::vector<std::string> restarted =
-          restarted_steps(run.state, {.options = answer_options(run.state, answer)});
+          restarted_steps(run.state, answering_options(answer));
       steps.insert(restarted.begin(), restarted.end());
     }
   }

@@ -7,7 +7,6 @@
 #include <string>
 #include <string_view>
 
-#include "engine/advice/earlier_work.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/waits/self_approval.h"
 #include "engine/journal/waits/suspended_waits.h"
@@ -230,23 +229,6 @@ Html repair_alerts(const RunView& run, const std::string& refusal) {
   return alerts;
 }
 
-/// Offers to add the result that a mark has left out, if that may be why the run has failed.
-Html missing_result_alerts(const RunView& run, const User& user) {
-  if (run.report.state != "failed" || !run.state.error.is_object() ||
-      !run.history.repairs.empty()) {
-    return {};
-  }
-  Html alerts;
-  for (const Suggestion& mark : marks_with_result(run.state, run.id)) {
-    alerts += alert_box(
-        "waiting", run.step_name(mark.step) + ": marked without a result",
-        html(R"(<p>That may have caused the error. To add the result, mark it again.</p>{})",
-             {html_if(R"(<div class="buttons">{}</div>)",
-                      repair_buttons(run, user, *run.state.find_step(mark.step)))}));
-  }
-  return alerts;
-}
-
 Html unreached_finally_notice(const RunView& run) {
   const bool is_unreached =
       run.report.state == "cancelled" && run.outline.recipe.has_finally &&
@@ -286,7 +268,6 @@ Html attention(const Site& site, Store& store, const RunView& run, const User& u
     return step != nullptr && run.open_question(*step) != nullptr;
   });
   alerts += error_alerts(run, user);
-  alerts += missing_result_alerts(run, user);
   alerts += wait_alerts(run, user);
   alerts += repair_alerts(run, refusal);
   Html notices;

@@ -81,7 +81,7 @@ Html resume_request_html(const Site& site, const RunView& run, const User& user)
   }
   return html("<p>{}</p>{}{}",
               {run.text.line(request),
-               command_line(site.state_option.render(continuation(run.state, run.id))),
+               command_line(site.state_option.line(continuation(run.state, run.id))),
                html_if("<p>Job to re-run: {}</p>", ci_job_link(run))});
 }
 

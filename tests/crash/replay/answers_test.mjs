@@ -261,7 +261,7 @@ test('the error of a failed script says that --repeat runs all of it again', asy
 test('a resume that only reaches the same `fail` outside the steps suggests cancelling first', async (t) => {
   const recipe = `if not step('check', function() return fs.exists 'online' end) then fail 'offline' end`;
   const { report } = await exits(await failed(t, { recipe }), 1, 'resume');
-  assert.match(report, /Next: +runbook cancel .*\n +runbook resume /);
+  assert.match(report, /Next:.*\n.*\n +runbook cancel .*\n.*\n +runbook resume /);
 });
 
 test('a resume does not announce the on_fail steps of the last finished run', async (t) => {

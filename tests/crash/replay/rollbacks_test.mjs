@@ -44,7 +44,7 @@ for (const [name, situation] of Object.entries(ROLLBACKS)) {
     const project = await failed(t, situation);
     const question = await leaveOpen(project);
     assert.match(question.report, NAMES_BOTH);
-    assert.match(question.report, /Next: +runbook cancel[^]*may repeat ".* idempotent\)/);
+    assert.match(question.report, /Next:.*\n.*may repeat ".* idempotent\).*\n +runbook cancel/);
     assert.doesNotMatch(await startOver(project, question), /warning/);
     assertFiles(project, { live: 'v2' });
   });
@@ -90,7 +90,7 @@ for (const [name, situation] of Object.entries(FAILS_AFTER_REUSE)) {
     const project = await failed(t, situation);
     assert.match(suggestions((await exits(project, 1, 'resume --reuse s')).report)[0], /^resume/);
     const ended = await exits(project, 1, 'resume --reuse s');
-    assert.match(ended.report, /Next: +runbook cancel .*\n +runbook resume \S+ --repeat s/);
+    assert.match(ended.report, /Next:.*\n.*\n +runbook cancel .*\n.*\n +runbook resume \S+ --repeat s/);
     await follow(project, ended, /--repeat/);
   });
 }

@@ -66,12 +66,12 @@ test('after a fix for the item that failed, the first answer keeps the finished 
 test('a change still counts after a rewind has discarded its step', async (t) => {
   const project = await corrected(t, "step('copy', function() change 'cp conf out' end) step('migrate', function() change ':' end)", ':');
   await project.exits(0, 'rewind', '@last', '--to', 'migrate', '--yes');
-  assert.match(await project.exits(2, 'resume', '--from', 'copy'), /if "copy" made a backup before "migrate"/);
-  assert.match(await project.exits(12, 'run', 'r.lua', '--restart'), /"copy" \(which may overwrite a backup\)/);
+  assert.match(await project.exits(2, 'resume', '--from', 'copy'), /"copy" ran before "migrate"/);
+  assert.match(await project.exits(12, 'run', 'r.lua', '--restart'), /"copy" \(which would see the later changes of this run\)/);
 });
 
 test('an open manual step counts as a later change', async (t) => {
   const project = await checkout(t, "step('copy', function() change 'cp conf out' end) manual('migrate', { text = 'Migrate it' })");
   await project.exits(10, 'run', 'r.lua');
-  assert.match(await project.exits(2, 'resume', '--from', 'copy'), /if "copy" made a backup before "migrate"/);
+  assert.match(await project.exits(2, 'resume', '--from', 'copy'), /"copy" ran before "migrate"/);
 });

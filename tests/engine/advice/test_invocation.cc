@@ -1,7 +1,6 @@
 // The options that a suggested command keeps, and the text of advice.
 #include "engine/advice/invocation.h"
 #include "engine/advice/suggested_commands.h"
-#include "engine/advice/text_hints.h"
 #include "engine/base/advice_text.h"
 #include "tests/support/catch.h"
 
@@ -50,31 +49,22 @@ TEST_CASE("Completing an error changes its commands, and none of its text", "[ad
       {.findings = {R"("x: runbook resume" has finished.)"},
        .answers = {{"go on",
                     {CommandLine{.command = "resume", .run = "7f3a", .preparation = "ls"}}},
-                   {.meaning = "or see {}", .mentioned = CommandLine{"status", "7f3a"}}},
-       .notes = {"a note"},
-       .column = 9});
+                   {"or see it", CommandLine{"status", "7f3a"}}},
+       .notes = {"a note"}});
   const Error shown = StateOption("s", {"resume", "status"}).for_run("7f3a").completed(error);
   CHECK(shown.hint ==
         "\"x: runbook resume\" has finished.\n"
-        "go on:   ls && runbook resume --state s 7f3a\n"
-        "or see runbook status --state s 7f3a\n"
+        "go on:\n  ls && runbook resume --state s 7f3a\n"
+        "or see it:\n  runbook status --state s 7f3a\n"
         "note: a note");
-  CHECK(current_advice(shown) != nullptr);
-  CHECK_FALSE(shown.to_json().contains("advice"));
+  CHECK(current_decision(shown) != nullptr);
+  CHECK_FALSE(shown.to_json().contains("decision"));
 }
 
-TEST_CASE("Advice is ignored once its hint has changed", "[advice]") {
+TEST_CASE("A decision is ignored once its hint has changed", "[advice]") {
   Error error = answered_error(Code::files_differ, "", {{"go on", {CommandLine{"resume"}}}});
   error.hint += ", or wait";
-  CHECK(current_advice(error) == nullptr);
+  CHECK(current_decision(error) == nullptr);
   add_answer(error, {"or end it", {CommandLine{"cancel", "7f3a"}}});
-  CHECK(error.hint == "go on: runbook resume, or wait\nor end it: runbook cancel 7f3a");
-}
-
-TEST_CASE("A finding in a stored hint is not searched for commands", "[advice]") {
-  const Advice advice =
-      advice_in_hint("Finished: \"release: git tag\".\nKeep it:\n  runbook resume 7f3a");
-  CHECK(advice.findings == std::vector<std::string>{"Finished: \"release: git tag\"."});
-  REQUIRE(advice.answers.size() == 1);
-  CHECK(line_text(advice.answers[0].commands.at(0)) == "runbook resume 7f3a");
+  CHECK(error.hint == "go on:\n  runbook resume, or wait\nor end it:\n  runbook cancel 7f3a");
 }

@@ -1,5 +1,7 @@
+#include "engine/advice/decision.h"
 #include "engine/advice/next_commands.h"
 #include "engine/advice/suggested_commands.h"
+#include "engine/base/advice_text.h"
 #include "engine/view/errors/stop_reason.h"
 #include "tests/engine/view/script.h"
 #include "tests/support/catch.h"
@@ -8,17 +10,18 @@ using namespace runbook;
 
 namespace {
 
-std::vector<std::string> rendered(const Suggestions& steps) {
+std::vector<std::string> rendered(const std::vector<CommandLine>& steps) {
   std::vector<std::string> commands;
-  for (const Suggestion& step : steps) {
-    commands.push_back(render_command(step));
+  for (const CommandLine& step : steps) {
+    commands.push_back(line_text(step));
   }
   return commands;
 }
 
 std::vector<std::string> next_commands(const RunState& state, const std::string& run,
                                        RunPhase phase, Timestamp now) {
-  return rendered(safe_steps(next_steps(state, run, phase, now)));
+  return rendered(safe_commands(
+      decision_of(state, {.run = run, .phase = phase, .now = now, .is_for_scripts = true})));
 }
 
 }  // namespace
@@ -73,9 +76,13 @@ TEST_CASE("a failed run whose steps can be undone suggests that before a skip", 
   script.session().add(started, "switch", 1).ok("switch").begin("look");
   const Error error = command_failure("look");
   script.fail("look", error).end(RunPhase::failed, 1, error.to_json());
-  const Suggestions steps = next_steps(script.state(), "7f3a", RunPhase::failed, script.now());
+  const std::vector<Answer> steps =
+      decision_of(
+          script.state(),
+          {.run = "7f3a", .phase = RunPhase::failed, .now = script.now(), .is_for_scripts = true})
+          .answers;
   REQUIRE(steps.size() == 4);
-  CHECK(render_command(steps[2]) == "runbook undo 7f3a");
+  CHECK(line_text(steps[2].command.value()) == "runbook undo 7f3a");
   CHECK(steps[2].meaning == "rolls back switch");
 }
 
@@ -133,7 +140,11 @@ TEST_CASE("of several items that failed the first one is where it goes on", "[vi
   Error several(Code::process_failed, "3 failed");
   several.path = "copy";
   script.end(RunPhase::failed, 1, several.to_json());
-  const Suggestions steps = next_steps(script.state(), "7f3a", RunPhase::failed, script.now());
+  const std::vector<Answer> steps =
+      decision_of(
+          script.state(),
+          {.run = "7f3a", .phase = RunPhase::failed, .now = script.now(), .is_for_scripts = true})
+          .answers;
   REQUIRE(steps.size() == 3);
   CHECK(steps.front().meaning == "continues at copy/one");
 }

@@ -46,7 +46,7 @@ test('the key s of --step is rejected too', async (t) => {
   const project = new StopProject(t);
   project.recipe(review(`gate('approve', ${OTHERS})`));
   const terminal = await project.atTerminal(['run', 'r.lua', '--step']);
-  terminal.type('s');
+  terminal.type('k');
   await waitUntil(() => terminal.output.includes('contains a restricted question'));
   assert.deepEqual(project.lines('effects'), []);
 });

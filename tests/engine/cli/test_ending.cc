@@ -192,7 +192,7 @@ fail { 'the old version is back', final = true, exit = 2 }
   CHECK_THAT(run(folder, {"status"}).out,
              ContainsSubstring(": its recipe ended it: the old version is back\n"));
   CHECK_THAT(run(folder, {"resume"}).err,
-             ContainsSubstring("hint: start a new run: runbook run r.lua\n"));
+             ContainsSubstring("hint: start a new run:\n        runbook run r.lua\n"));
   CHECK(run(folder, {"run", "r.lua"}).exit == 2);  // no unfinished run stands in the way
 }
 

@@ -160,7 +160,7 @@ test('a restart on a cluster repeats its steps once, wherever its submitter is k
       const type = (args) => withJobs(team, executed, project.runbook(...args));
       let ended = await type(recovery);
       if (ended.code === 20) {  // the cancel was recorded, but has no job
-        await expectExit(type(/first run: runbook (.*)/.exec(ended.output)[1].split(' ')), 0);
+        await expectExit(type(/first cancel it[.:]\s+runbook (.*)/.exec(ended.output)[1].split(' ')), 0);
         ended = await type(recovery);
       }
       await expectExit(ended, 0);

@@ -574,7 +574,7 @@ describe('submissions', () => {
       if (hasLeft) await expectExit(alice.runbook('resume', run, '--here'), 10);
       await expectExit(alice.runbook('cancel', run, '--force'), 0);
       const { output } = await alice.runbook('resume', run);
-      assert.equal(/start a new run: runbook run r\.lua(.*)/.exec(output)?.[1], hasLeft ? '' : ' --on prod', output);
+      assert.equal(/start a new run:\s+runbook run r\.lua(.*)/.exec(output)?.[1], hasLeft ? '' : ' --on prod', output);
     }
   });
 });

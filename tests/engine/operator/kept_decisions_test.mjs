@@ -220,7 +220,7 @@ for (const [what, body, risk] of [
   ['the key of a step', KEYED, /"pay" \(with a new uuid/],
   ['a key of the whole run', TOP_LEVEL_KEY, /"pay" \(with a new uuid/],
   ['the key of an earlier step', EARLIER_KEY, /"pay" \(with a new uuid/],
-  ['a backup', BACKUP, /"back up" \(which may overwrite a backup/],
+  ['a backup', BACKUP, /"back up" \(which would see the later changes of this run/],
 ]) {
   test(`--restart needs --yes to replace ${what}`, async (t) => {
     const project = new RepairProject(t, `${body} step('check', function() fail 'down' end)`);

@@ -51,7 +51,7 @@ describe('prompts', { concurrency: 3 }, () => {
       step(name, function() process.run { 'note', name .. 1 } process.run { 'note', name .. 2 } end) end`);
     const run = step(project, 'run', 'r.lua');
     await run.answer(/next: a/, 'y');
-    await run.answer(/note a1[^]*ask only before steps/, 'o');
+    await run.answer(/note a1[^]*ask only before steps/, 'l');
     await run.expect('next: b');
     assert.deepEqual(project.lines('effects'), ['a1', 'a2']);
     await run.answer(/run this step/, 'y');

@@ -98,7 +98,7 @@ TEST_CASE("a sleep is skipped from another terminal while it sleeps") {
 TEST_CASE("a step of unknown outcome is decided at the terminal: run again") {
   AskedRun run(kRocket);
   run.modules = rockets();
-  run.typed = {{"r"}};
+  run.typed = {{"e"}};
   CHECK(run.session().exit == 0);
   REQUIRE(run.prompts.size() == 1);
   CHECK(run.prompts[0].lines[1] == "  intended  rocket.fire {}");
@@ -110,7 +110,7 @@ TEST_CASE("a step of unknown outcome is decided at the terminal: run again") {
 TEST_CASE("run again at the terminal keeps the run's lock from one session to the next") {
   AskedRun run(kRocket);
   run.modules = rockets();
-  run.typed = {{"r"}};
+  run.typed = {{"e"}};
   run.on_event = [&](const Event& event) {
     if (std::holds_alternative<event::SessionEnded>(event.payload) && fired == 1) {
       run.folder.write(".runbook/runs/" + run.run + "/lock", "whoever takes it writes a name");
@@ -124,7 +124,7 @@ TEST_CASE("run again at the terminal keeps the run's lock from one session to th
 TEST_CASE("a step of unknown outcome is decided at the terminal: done, with its result") {
   AskedRun run(kRocket);
   run.modules = rockets();
-  run.typed = {{"d", "not json", "100000000000000000001"}};
+  run.typed = {{"m", "not json", "100000000000000000001"}};
   CHECK(run.session().exit == 0);
   CHECK(run.result_of("launch") == "100000000000000000001");  // no digit is lost
   CHECK(fired == 1);
@@ -147,7 +147,7 @@ TEST_CASE("a step of unknown outcome is decided at the terminal: failed, or left
   run.modules = rockets();
   run.typed = {{"x"}};
   CHECK(run.session().exit == 11);
-  run.typed = {{"f"}};
+  run.typed = {{"i"}};
   const RunReport report = run.session();
   CHECK(report.exit == 1);
   CHECK(steered_error(report).code == Code::step_marked_failed);
@@ -162,7 +162,7 @@ step('three', function() return two == nil end)
 step('four', function() return 4 end)
 )");
   run.options.confirm_steps = true;
-  run.typed = {{"y", "s", "!"}};
+  run.typed = {{"y", "k", "!"}};
   CHECK(run.session().exit == 0);
   CHECK(run.prompts.size() == 3);
   CHECK(run.prompts[0].lines == std::vector<std::string>{"next: one (step)"});

@@ -32,7 +32,7 @@ test('a terminal can leave, or accept the secret together with an unused paramet
   await leaving.answer(/passed to "key"/, 'x');
   await leaving.exits(12);
   const terminal = new TerminalRun(project, ['resume', '-p', 'site=b']);
-  await terminal.answer(/\[u\]se it/, 'u');
+  await terminal.answer(/re\[u\]se/, 'u');
   await terminal.exits(0);
   assert.equal(project.read('keys'), 'zq81-wrong\n');
 });

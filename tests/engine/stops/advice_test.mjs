@@ -203,7 +203,7 @@ test('cancel checks variables only if it has a handler to run', async (t) => {
 test('a terminal deploys again after a rollback with one key', async (t) => {
   const p = project(t, '');
   const terminal = new TerminalRun(p, await p.fails(ROLLBACK));
-  await terminal.answer(/rewin\[d\] +to make the change again/, 'd');
+  await terminal.answer(/\[g\]o back +to make the change again/, 'g');
   await terminal.exits(0);
   assert.deepEqual(p.lines('version'), ['v2']);
 });

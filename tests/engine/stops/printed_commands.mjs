@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 
 /** A card's answers, those of a hint or of quiet output, and the last line of plain output. */
 const COMMAND_LINES = [
-  /^(?:Next:| {3}) +((?:runbook|git) .*)/gm,
+  /^ {4,}((?:runbook|git) .*)/gm,
   /^\S+ end .* (?:resume|next)=(".*")$/gm,
 ];
 

@@ -185,7 +185,6 @@ void is_resumed(Scene& scene) {
   scene.view.resume({{"preflight", "contracts"},
                      {"deploy.lua"},
                      "roll out",
-                     {"go live", "smoke"},
                      {"eth.send in roll out: nonce 42, 0x9c1e4c4e…, at most 2 gwei"},
                      {},
                      2});

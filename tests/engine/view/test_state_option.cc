@@ -51,7 +51,7 @@ TEST_CASE("Prose that resembles a command stays as it is", "[view]") {
   CHECK(option.put_into("run 'runbook resume', or runbook resume deploy") ==
         "run 'runbook resume --state s 7f3a', or runbook resume --state s deploy");
   CHECK(commands_in(R"(runbook resume --rerun 'a/b' --rerun "c d".)").at(0).options ==
-        std::vector<Suggestion::Option>{{"--rerun", "a/b"}, {"--rerun", "c d"}});
+        CommandLine::Options{{"--rerun", "a/b"}, {"--rerun", "c d"}});
   CHECK(option.put_into("runbook resume --state t") == "runbook resume 7f3a --state t");
   CHECK(option.put_into("runbook resume --rerun $STEP, or --rerun <step>.") ==
         "runbook resume --state s 7f3a --rerun $STEP, or --rerun <step>.");
@@ -74,7 +74,7 @@ TEST_CASE("Without a context, rendering changes no text", "[view]") {
     }
   }
   CHECK(parse_options("--approve 'a b' --limit x,y --timeout 5m --answer q.f=1") ==
-        std::vector<Suggestion::Option>{
+        CommandLine::Options{
             {"--approve", "a b"}, {"--limit x,y"}, {"--timeout 5m"}, {"--answer", "q", ".f=1"}});
 }
 

@@ -63,10 +63,13 @@ TEST_CASE("the failure card says what, where, why, the command, its last lines a
         "    error: timed out\n"
         "  log      runbook logs 7f3a-lucky-heron 'roll out'\n"
         "\n"
-        "Next:  runbook resume 7f3a-lucky-heron  # continues at roll out\n"
-        "       runbook mark 7f3a-lucky-heron 'roll out' done --reason '...'  # if you completed "
-        "the step manually\n"
-        "       runbook skip 7f3a-lucky-heron 'roll out' --reason '...'  # skips the step\n");
+        "Next:\n"
+        "  Continues at roll out.\n"
+        "    runbook resume 7f3a-lucky-heron\n"
+        "  If you completed the step manually.\n"
+        "    runbook mark 7f3a-lucky-heron 'roll out' done --reason '...'\n"
+        "  Skips the step.\n"
+        "    runbook skip 7f3a-lucky-heron 'roll out' --reason '...'\n");
 }
 
 TEST_CASE("a session that ends well says nothing of how the one before it failed", "[view]") {
@@ -121,19 +124,18 @@ TEST_CASE("a stop without an error says that nothing is lost", "[view]") {
   script.session().begin("one").end(RunPhase::interrupted, 130);
   Told told;
   told.tell(script, make_quiet_view, {RunPhase::interrupted, 130, std::nullopt});
-  CHECK(told.err.text == "Stopped. State saved.\nNext:  runbook resume 7f3a-lucky-heron\n");
+  CHECK(told.err.text == "Stopped. State saved.\nNext:\n    runbook resume 7f3a-lucky-heron\n");
 }
 
 TEST_CASE("a resume shows what is kept and what changed", "[view]") {
   Captured out;
   Captured err;
   const std::unique_ptr<View> view = make_plain_view({out, err, {}});
-  view->resume({{"one", "two"}, {"lib/x.lua"}, "three", {"four"}});
+  view->resume({{"one", "two"}, {"lib/x.lua"}, "three"});
   CHECK(err.text ==
         "--:--:-- keep        one, two\n"
         "--:--:-- changed files lib/x.lua\n"
-        "--:--:-- next        three\n"
-        "--:--:-- then        four (as in the last finished run of this recipe)\n");
+        "--:--:-- next        three\n");
 }
 
 TEST_CASE("what is no event has the time at which it is said", "[view]") {

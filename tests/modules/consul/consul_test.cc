@@ -73,7 +73,7 @@ class Project {
   Environment environment;
 
  private:
-  Answer real() {
+  Responder real() {
     process_.emplace("consul_agent.sh", Environment{{"SECURED", "1"}});
     root = process_->line("token");
     return forwarded_to(process_->line("address"),

@@ -79,7 +79,7 @@ class Project {
   Environment environment;
 
  private:
-  Answer real() {
+  Responder real() {
     process_.emplace("vault_server.sh");
     root = process_->line("token");
     return forwarded_to(process_->line("address"));

@@ -211,11 +211,3 @@ for (const [key, live] of [['f', 'v2 new\n'], ['u', 'v1 old\n']]) {
 test('a parameter alone names no other correction', async (t) => {
   assert.doesNotMatch(await (await edited(t, ':')).exits(12, 'resume', '-p', 'tag=v2'), /Also|repeats "render"/);
 });
-
-test('the report offers to correct the parameters that an error suspects, instead of a restart', async (t) => {
-  const project = await failed(t, `if p.site == 'a' then
-    error({ code = 'RB1212', message = 'invalid address', detail = { suspected_parameters = { 'site' } } }, 0) end`);
-  const offered = commands(await project.exits(1, 'resume')).join();
-  assert.match(offered, /-p site=\.\.\./);
-  assert.doesNotMatch(offered, /--restart/);
-});

@@ -38,18 +38,18 @@ describe('nothing is recommended, and a repeated payment follows the answer that
       `${BUILD} step('pay', function() process.sh 'cat conf >>paid' end)`, /"pay" \(not idempotent\)/, ['--reuse build --reuse pay', '--from build --yes'],
     ],
     'an undo': ["step('build', { undo = function() end }, function() change 'cat conf' end)", /the undo of "build"/, ['--from build --yes', '--reuse build']],
-    'a second side effect': ["step('build', function() change 'touch backup' change 'cat conf' end)", /if "build" made a backup before its other changes/],
-    'the side effect of an enclosing step': [`step('outer', function() change 'touch backup' ${BUILD} end)`, /calls of "outer"; if "outer\/build" made a backup before "outer"/],
-    'two steps that source one script': ["step('back up', function() change 'cat conf' end) step('migrate', function() change 'cat conf' end)", /if "back up" made a backup before "migrate"/],
+    'a second side effect': ["step('build', function() change 'touch backup' change 'cat conf' end)", /"build" has made several changes/],
+    'the side effect of an enclosing step': [`step('outer', function() change 'touch backup' ${BUILD} end)`, /calls of "outer"; "outer\/build" ran before "outer"/],
+    'two steps that source one script': ["step('back up', function() change 'cat conf' end) step('migrate', function() change 'cat conf' end)", /"back up" ran before "migrate"/],
     'a finished call of the failed step': [
       `${BUILD} step('pay', function() process.sh 'cat out >>paid' verify() end)`, /"pay" \(not idempotent\)/, ['--reuse build', '--from build --yes'],
     ],
     'a backup of the listed items': [
       "local keys = step('back up', function() change 'cat conf' return { 'a' } end) each('migrate', keys, function() change ':' end)",
-      /"migrate"; if "back up" made a backup before "migrate\/a"/,
+      /"migrate"; "back up" ran before "migrate\/a"/,
     ],
-    'later idempotent work': [`${BUILD} ${UPLOAD}`, /if "build" made a backup before "upload"/],
-    'a failed side effect': [`${BUILD} step('migrate', function() change 'touch half' verify() end)`, /if "build" made a backup before "migrate"/],
+    'later idempotent work': [`${BUILD} ${UPLOAD}`, /"build" ran before "upload"/],
+    'a failed side effect': [`${BUILD} step('migrate', function() change 'touch half' verify() end)`, /"build" ran before "migrate"/],
   };
   for (const [name, [steps, doubt, expected]] of Object.entries(CASES)) {
     test(name, async (t) => {
@@ -232,7 +232,7 @@ test('a failure after --reuse offers to apply the change after all', async (t) =
   await project.failAndCorrect();
   const [, reuse] = advice(await project.exits(11, 'resume'));
   const [, rewind] = advice(await project.follow(1, reuse));
-  assert.match(rewind, /resume .*--from build.*--reuse left out/);
-  assert.doesNotMatch(await project.follow(1, rewind), /--reuse left out/);
+  assert.match(rewind, /resume .*--from build.*it was kept without/);
+  assert.doesNotMatch(await project.follow(1, rewind), /it was kept without/);
   assert.deepEqual(project.lines('live'), ['new']);
 });

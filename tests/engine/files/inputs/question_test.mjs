@@ -32,7 +32,7 @@ describe('status is first if the repetition is not harmless, and the printed com
     'a uuid': ["step('s', function() change('echo ' .. uuid() .. ' >>keys') end)", /"s" would get a new uuid/],
     'a generated secret': ["step('s', function() require('crypto').random { keep = 'password' } change ':' end)", /"s" may generate a new secret/],
     'an undo': ["step('s', { undo = function() end }, function() change ':' end)", /the undo of "s"/],
-    'a later change': [PACK, /if "build" made a backup before "pack" ran, repeating it overwrites that backup/],
+    'a later change': [PACK, /"build" ran before "pack", and now sees its changes/],
     'a value that the run changes': [`step('s', function() return process.sh { 'echo 3', reads = true }.text end) ${PACK}`, /"s" may lose a value/],
     'a value that its own step changes': ["step('s', function() local n = fs.read 'db' change ':' return n end)", /"s" may lose a value/],
   };

@@ -33,7 +33,7 @@ export function assertRepeatsAsNamed(suggestion, before, after) {
   if (command.startsWith('runbook cancel')) return assert.deepEqual(repeated, []);
   if (command.includes('--restart')) {
     assert.deepEqual(before.finished.filter((path) => !repeated.includes(path)), []);
-    return assertListed(list.replace(/"[^"]+"( and \d+ more)? \(which may overwrite a backup\)/, ''), paidAgain);
+    return assertListed(list.replace(/"[^"]+"( and \d+ more)? \(which would see the later changes of this run\)/, ''), paidAgain);
   }
   const isNamed = (path) => namesIn(list).some((name) => isUnder(path, name));
   assert.deepEqual(before.finished.filter((path) => isNamed(path) && !repeated.includes(path)), [], suggestion);

@@ -191,8 +191,8 @@ test('a resume does not announce the old command of a corrected step', async (t)
 test('a correction states each fact once, and JSON omits the answer that repeats a non-idempotent call', async (t) => {
   const project = await corrected(t, `${ORDER}\n${DEPLOY}`);
   const output = await project.exits(11, 'resume');
-  assert.doesNotMatch(output, /uncommitted|on_replay|echo new|made a backup[^]*made a backup/);
-  assert.match(answer(output, '--from'), /--from render --yes +# .*repeats "render", "back up", "migrate" \(not idempotent\), "install"; if "render" made a backup before/);
+  assert.doesNotMatch(output, /uncommitted|on_replay|echo new|now sees[^]*now sees/);
+  assert.match(answer(output, '--from'), /--from render --yes +# .*repeats "render", "back up", "migrate" \(not idempotent\), "install"; "render" ran before/);
   assert.deepEqual((await status(project)).next.map((command) => command.replace(/^runbook (\w+) \S+/, '$1')),
     ['status', 'resume --reuse render', 'cancel']);
   const terminal = new TerminalRun(project, ['resume']);

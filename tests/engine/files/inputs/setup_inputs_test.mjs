@@ -11,7 +11,7 @@ const FILES = { '.env': 'old' };
 
 test('a resume asks about the finished steps after the read, and its first answer applies the change', async (t) => {
   const project = await corrected(t, `step('early', function() end) ${READ} ${WRITE}`, CORRECT, FILES);
-  const finding = /\.env has changed since setup read it before "write"/;
+  const finding = /\.env has changed since the recipe read it before "write"/;
   assert.match(await project.exits(0, 'resume', '--dry-run'), finding);
   const report = await project.exits(11, 'resume');
   assert.match(report, finding);

@@ -236,7 +236,7 @@ test('local runs that have not been moved are not repeated, and CI needs no warn
   const output = await alice.exits(12, 'run', 'gate.lua', '--continue');
   assert.match(await alice.exits(10, 'run', 'gate.lua', '--fresh'), /^warning: run \S+ of this recipe is unfinished/);
   const conflict = await alice.exits(50, 'store', 'move');
-  await alice.sh(`${runbook} ${/cancel it: runbook (.*)$/m.exec(conflict)[1]}`);
+  await alice.sh(`${runbook} ${/cancel it:\s+runbook (.*)$/m.exec(conflict)[1]}`);
   await alice.sh(`${runbook} ${/Move the local runs\.\s+runbook (store move .*)$/m.exec(output)[1]}`);
   assert.doesNotMatch(await alice.exits(10, 'run', 'gate.lua', '--fresh'), /warning/);
 });

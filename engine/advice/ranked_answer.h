@@ -1,5 +1,6 @@
 #pragma once
-// A suggested command, as data. suggested_commands.h turns it into a command line.
+// An answer with the facts that decide its place in a list. Only this folder uses the type:
+// decision.cc turns it into an Answer.
 
 #include <algorithm>
 #include <cstdint>
@@ -9,10 +10,11 @@
 #include <vector>
 
 #include "engine/base/advice.h"
+#include "engine/journal/run_state.h"
 
 namespace runbook {
 
-struct Suggestion {
+struct RankedAnswer {
   using Option = CommandLine::Option;
   /// Orders the list. A stop prints its first three, but none that is `unlisted`.
   enum class Rank : std::uint8_t { main, alternative, last_resort, unlisted };
@@ -41,11 +43,11 @@ struct Suggestion {
     return {command, run, options, step, words, preparation};
   }
   /// Returns a copy that has the option.
-  [[nodiscard]] Suggestion with(std::string flag, std::string path = {}) const {
+  [[nodiscard]] RankedAnswer with(std::string flag, std::string path = {}) const {
     return with({{.flag = std::move(flag), .step = std::move(path)}});
   }
-  [[nodiscard]] Suggestion with(const std::vector<Option>& added) const {
-    Suggestion copy = *this;
+  [[nodiscard]] RankedAnswer with(const std::vector<Option>& added) const {
+    RankedAnswer copy = *this;
     for (const Option& option : added) {
       if (std::ranges::count(copy.options, option) == 0) {
         copy.options.push_back(option);
@@ -53,8 +55,8 @@ struct Suggestion {
     }
     return copy;
   }
-  [[nodiscard]] Suggestion ranked(Rank value) const {
-    Suggestion copy = *this;
+  [[nodiscard]] RankedAnswer ranked(Rank value) const {
+    RankedAnswer copy = *this;
     copy.rank = value;
     return copy;
   }
@@ -71,16 +73,19 @@ struct Suggestion {
       return std::string_view(option.flag).substr(0, option.flag.find(' ')) == flag;
     });
   }
-  [[nodiscard]] bool is_same_command(const Suggestion& other) const {
+  [[nodiscard]] bool is_same_command(const RankedAnswer& other) const {
     return command == other.command && run == other.run && step == other.step &&
            words == other.words && options == other.options;
   }
 };
 
-using Suggestions = std::vector<Suggestion>;
+using RankedAnswers = std::vector<RankedAnswer>;
 
-inline void append(Suggestions& steps, const Suggestions& more) {
+inline void append(RankedAnswers& steps, const RankedAnswers& more) {
   steps.insert(steps.end(), more.begin(), more.end());
 }
+
+/// Returns continuation() as an answer.
+RankedAnswer continuing(const RunState& state, const std::string& run, std::string meaning = {});
 
 }  // namespace runbook
