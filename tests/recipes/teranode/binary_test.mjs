@@ -42,10 +42,21 @@ sampledTest('thirty-three services: one is killed, one is never healthy, the eng
     'binary',
     `-p from=program -p nodes=3 -p apart=true -p archive=true -p queue=${settings.KAFKA_HOSTS} -p ports=${machine.ports}`,
   );
-  const findVictim = () => running(machine)['regtest1 subtreevalidation'];
-  const [victim] = await waitUntil(findVictim, { process: cutOff, seconds: 600, every: 0.05, retryOn: Error });
+  // The kills come when the run can only wait: the rest of the stage of regtest2.asset has finished.
+  const patiently = { process: cutOff, seconds: 600, every: 0.05, retryOn: Error };
+  await waitUntil(() => cutOff.output.includes('regtest2.asset: stand-in: was told never to be healthy. Last log line: '), patiently);
+  const stage = ['asset', 'subtreevalidation', 'blockvalidation', 'blockassembly', 'pruner'];
+  const items = [1, 2, 3].flatMap((number) => stage.map((service) => `start 2 of 4/regtest${number}.${service}`));
+  await waitUntil(async () => {
+    const { steps, open } = JSON.parse(await machine.ends(machine.start('runbook status -o json')));
+    const finished = steps.filter(({ state }) => state === 'ok').map(({ path }) => path);
+    return open.length === 0 && items.filter((path) => !finished.includes(path)).join() === 'start 2 of 4/regtest2.asset';
+  }, patiently);
+  const [victim] = running(machine)['regtest1 subtreevalidation'];
   process.kill(victim, 'SIGKILL');
-  await machine.killed(cutOff, 'regtest2.asset: stand-in: was told never to be healthy. Last log line: ');
+  await waitUntil(() => running(machine)['regtest1 subtreevalidation'][0] !== victim, patiently);
+  cutOff.child.kill('SIGKILL');
+  await cutOff.ended;
   const before = running(machine);
 
   writeFileSync(local, '');
@@ -61,7 +72,6 @@ sampledTest('thirty-three services: one is killed, one is never healthy, the eng
     Object.entries(after).filter(([, pids]) => pids.length > 1),
     [],
   );
-  assert.notEqual(after['regtest1 subtreevalidation'][0], victim);
   const isNew = Object.keys(before).filter((name) => before[name][0] !== after[name][0]);
   assert.deepEqual(
     isNew.filter((name) => !name.startsWith('regtest2')),
