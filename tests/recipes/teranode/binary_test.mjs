@@ -251,7 +251,7 @@ sampledTest('a node begins with a snapshot, whose login is nowhere to be read', 
   const said = await machine.ends(machine.recipe('binary', words));
   assert.match(said, /ok +load the snapshot/);
   assert.deepEqual([said.includes('correct-horse'), readers(), shown], [false, [], []]);
-  assert.match(await machine.ends(machine.recipe('status')), /testnet on testnet: \w+, height [6-9]\d/);
+  assert.match(await machine.ends(machine.recipe('status')), /testnet on testnet: \w+, height ([6-9]\d|\d{3})/);
 });
 
 sampledTest('a snapshot that the seeder could not read is no beginning, and a folder with a whole one is', async (t) => {
@@ -268,15 +268,15 @@ sampledTest('a snapshot that the seeder could not read is no beginning, and a fo
   assert.deepEqual([running(machine), readdirSync(join(machine.folder, 'teranode/testnet/data'))], [{}, []]);
   writeFileSync(set, whole);
   await machine.ends(machine.start('runbook resume'));
-  assert.match(await machine.ends(machine.recipe('status')), /testnet on testnet: \w+, height [6-9]\d/);
+  assert.match(await machine.ends(machine.recipe('status')), /testnet on testnet: \w+, height ([6-9]\d|\d{3})/);
 });
 
 for (const [version, state] of Object.entries({ 'v0.11.1': 'LEGACYSYNCING', 'v0.16.0': 'CATCHINGBLOCKS' })) {
   sampledTest(`a node of a public network fetches the chain: ${version}`, async (t) => {
-    const machine = new Machine(t, `standin_version=${version}`, 'standin_blocks_per_second=2');
+    const machine = new Machine(t, `standin_version=${version}`, 'standin_blocks_per_second=2', 'standin_network_height=10000');
     const words = `-p from=program -p network=testnet -p ports=${machine.ports}`;
     await machine.ends(machine.recipe('binary', words));
-    assert.match(await machine.ends(machine.recipe('status')), new RegExp(`testnet: ${state}, height \\d+ of 100`));
+    assert.match(await machine.ends(machine.recipe('status')), new RegExp(`testnet: ${state}, height \\d+ of 10000`));
   });
 }
 

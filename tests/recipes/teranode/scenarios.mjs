@@ -12,6 +12,12 @@ export const CRASH = "p2p_share_private_addresses='true'\n";
 
 const run = (machine, name, words, exit) => machine.ends(machine.recipe(name, words), exit);
 
+/// The run may have finished before the kill arrives. `--continue` then starts another one.
+async function startThroughKill(machine, words) {
+  await machine.killed(machine.recipe('binary', words), 'the state machine is in');
+  await run(machine, 'binary', `${words} --continue`);
+}
+
 export function writeLocalSettings(machine, node, text) {
   mkdirSync(join(machine.folder, 'teranode', node), { recursive: true });
   writeFileSync(join(machine.folder, 'teranode', node, 'local.env'), text);
@@ -40,8 +46,7 @@ export async function checkLogs(machine, node) {
 /// One node starts despite a kill. It then crashes at each start, which is reported, and is removed.
 export async function oneNode(machine) {
   const words = `-p from=./program -p ports=${machine.ports}`;
-  await machine.killed(machine.recipe('binary', words), 'the state machine is in');
-  await machine.ends(machine.start('runbook resume'));
+  await startThroughKill(machine, words);
   await run(machine, 'binary', words);
   assert.match(await run(machine, 'status'), /RUNNING, height 1\n/);
   assert.match(await machine.ends(machine.start(`ss -Hltn sport = :${8083 + machine.ports}`)), /127\.0\.0\.1:/, 'the block store');
@@ -62,8 +67,7 @@ export async function oneNode(machine) {
 export async function threeNodes(machine) {
   const words = `-p from=./program -p ports=${machine.ports} -p nodes=3`;
   const heights = () => Promise.all([1, 2, 3].map((number) => height(machine, `regtest${number}`)));
-  await machine.killed(machine.recipe('binary', words), 'the state machine is in');
-  await machine.ends(machine.start('runbook resume'));
+  await startThroughKill(machine, words);
   await run(machine, 'binary', words);
   await run(machine, 'status');
   assert.deepEqual(await heights(), [1, 1, 1]);
