@@ -58,12 +58,12 @@ local made = step('start minikube', { timeout = '30m' }, function()
 end)
 local cluster = kubectl.cluster { context = made.context, namespace = 'default' }
 step('check for another chain', function() existing.check(cluster, p) end)
-step('bring the images', { timeout = '30m', on_replay = 'repeat' }, function()
+step('load the images', { timeout = '30m', on_replay = 'repeat' }, function()
   images.load(chain.IMAGES, p.profile)
 end)
 
 -- The first Service of a cluster is its own: "10.96.0.1".
-local range = step('find the addresses of Services', function()
+local range = step('find the Service IP range', function()
   return cluster:get('service/kubernetes').spec.clusterIP:match '^.*%.'
 end)
 local names, connect_to = chain.up(cluster, p, range)

@@ -24,7 +24,7 @@ local is_agreed, problem = pcall(gate, 'delete the cluster', {
 if not is_agreed then
   fail { 'nothing was deleted: ' .. problem.message, final = true }
 end
-step('delete it', { timeout = '10m' }, function()
+step('run minikube delete', { timeout = '10m' }, function()
   minikube.delete { profile = p.profile }
   local status = minikube.run { 'status', '--output=json', profile = p.profile, reads = true, check = false }
   if status.stdout:find('"Host"', 1, true) then

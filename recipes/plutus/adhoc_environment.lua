@@ -162,7 +162,7 @@ local function check(title, is_merged)
     return own
   end)
 end
-local rendered = check 'check the result'
+local rendered = check 'validate the rendered jobs'
 
 -- Merging begins a deployment of everything: until the namespace and the secret are there, it fails for all
 -- environments.
@@ -183,7 +183,7 @@ local cluster = jobs.cluster(p)
 local function make_namespace()
   return core.make_namespace(cluster, p.environment, description)
 end
-local has_namespace = step('make the namespace', { on_replay = 'repeat' }, make_namespace)
+local has_namespace = step('create the namespace', { on_replay = 'repeat' }, make_namespace)
 secrets.provide(p, rendered)
 if edit ~= '' then
   local title = 'Add environment ' .. p.environment
@@ -198,11 +198,11 @@ if edit ~= '' then
     return environments.of(source.of('deploy.cue', read 'deploy.cue', 'cue'))[p.environment] ~= nil
       and checkout.lists(tree, read, p.environment)
   end)
-  rendered = check('check what was merged', true)
+  rendered = check('validate the merged jobs', true)
   -- core-1 deletes what its list lacks, and may have been deployed before the merge.
-  has_namespace = step('make the namespace again', { on_replay = 'repeat' }, make_namespace)
+  has_namespace = step('ensure the namespace exists', { on_replay = 'repeat' }, make_namespace)
 end
-core.deploy(p, cluster, branch, not has_namespace, 'make the namespace ' .. p.environment)
+core.deploy(p, cluster, branch, not has_namespace, 'create the namespace ' .. p.environment)
 core.wait(cluster, p.environment)
 
 -- A resume keeps the rendered jobs. Until the first one is deployed, it is enough to render the merged files again.
@@ -210,9 +210,9 @@ local start_over = ('cancel this run with `runbook cancel %s`, and start a new r
   .. 'merges'):format(run_id())
 local render_again = start_over
 if edit ~= '' then
-  render_again = "runbook resume --rerun 'check what was merged'"
+  render_again = "runbook resume --rerun 'validate the merged jobs'"
 end
-local indexes = each('look at', rendered, function(job)
+local indexes = each('plan jobs', rendered, function(job)
   return jobs.plan(cluster, job, 'push the fix; then ' .. render_again).index
 end)
 each('deploy', rendered, { jobs = 4, keep_going = true, on_replay = 'repeat' }, function(job, name)

@@ -61,7 +61,7 @@ end
 --- Connects one repository, and returns its key, and what is left for a person.
 local function connect(path)
   local branch = branches.open(p, path, 'autodeploy/' .. p.environment)
-  local edit = step('edit workflow and script', { on_replay = 'repeat' }, function()
+  local edit = step('edit the workflow and script', { on_replay = 'repeat' }, function()
     local files, key = edited(function(file)
       return fs.read(branch.folder .. '/' .. file)
     end)
@@ -75,7 +75,7 @@ local function connect(path)
     local title = ('Deploy %s to %s'):format(p.branch, p.environment)
     left[1] = 'merge ' .. branches.publish(p, branch, title, 'By way of plutus-ops.').url
   end
-  local pushed = step('look at the branch', function()
+  local pushed = step('inspect the branch', function()
     local has_secret = github.has_secret(p, branch.repository, upstream.SECRET)
     local commit = not is_tag and branches.newest(p, path, p.branch)
     local lacks = commit and branches.changes(path, commit, edited)
@@ -97,7 +97,7 @@ for _, path in ipairs(p.upstream) do
   group(name, function()
     local one = connect(path)
     if one.exists and not is_tag then
-      commits[one.key] = step('find its newest commit', function()
+      commits[one.key] = step('find the latest commit', function()
         return github.commit(p, one.repository, p.branch)
       end)
     end

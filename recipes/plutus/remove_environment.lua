@@ -37,7 +37,7 @@ local cluster = jobs.cluster(p)
 local branch = branches.open(p, p.ops, 'remove/' .. p.environment)
 local tools = jobs.tools(branch.folder)
 
-local before = step('read what it has', { timeout = '10m' }, function()
+local before = step('inspect the environment', { timeout = '10m' }, function()
   local deploy = checkout.read(branch.folder, 'deploy.cue')
   local all = environments.of(deploy)
   if not all[p.environment] then
@@ -112,7 +112,7 @@ local function stop(name)
   return cluster:stop_job { name, namespace = p.environment, purge = true }
 end
 
-local found = step('look for its jobs', function()
+local found = step('list running jobs', function()
   if edit ~= '' then -- a rejected push must fail the run before any job is stopped
     git.run {
       'push', '--dry-run', '--no-verify', '--quiet', 'origin', '+HEAD:refs/heads/' .. branch.name,

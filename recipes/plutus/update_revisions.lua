@@ -33,7 +33,7 @@ local at = step('read deploy.cue', function()
   }
 end)
 
-local found = each('find', p.revisions, function(ref, key)
+local found = each('resolve revisions', p.revisions, function(ref, key)
   return github.commit(p, at.repositories[key], ref)
 end)
 

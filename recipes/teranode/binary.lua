@@ -97,7 +97,7 @@ elseif p.nodes > 1 and snapshot then
     .. 'parameter and unset SEED_URL')
 end
 
-local config = step('see that what it needs is there', function()
+local config = step('check dependencies', function()
   local resolved = configuration.resolve(p, {
     kind = p.apart and 'processes' or 'one process', network = p.network,
     existing = configuration.existing_services(p.folder .. '/' .. p.network),

@@ -20,7 +20,7 @@ local p = recipe {
 }
 
 local nodes = node.find(p.folder, p.node)
-local lost = each('see what would be lost of', nodes, { key = 'name' }, function(one)
+local lost = each('list data to delete', nodes, { key = 'name' }, function(one)
   return ways[one.way].keeps(one)
 end)
 local is_agreed, problem = pcall(gate, 'remove the nodes', {

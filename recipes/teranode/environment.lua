@@ -95,7 +95,7 @@ local function utxo_store_of(name)
   return store
 end
 
-local place = step('see what is there', function()
+local place = step('inspect the cluster', function()
   local found = storage.classes(home, p.storage_class)
   found.image = miner.image(home, names, p.image)
   found.config = configuration.resolve(p, { kind = 'kubernetes', network = 'regtest' })
@@ -113,7 +113,7 @@ for index, name in ipairs(names) do
 end
 
 operator.watch(home, releases, p, names)
-local ids = each('make the secrets', names, { on_replay = 'repeat' }, function(name)
+local ids = each('create secrets', names, { on_replay = 'repeat' }, function(name)
   return cluster.secrets(home:in_namespace(name), name, function(password)
     local postgres = ('postgres://teranode:%s@postgres:5432/teranode'):format(password)
     return { blockchain_store = postgres, utxostore = p.utxo_store == 'aerospike' and AEROSPIKE or postgres }
@@ -130,7 +130,7 @@ each('write the settings', miners, { key = 'name', on_replay = 'repeat' }, funct
   definitions.add_settings(values, config.services, config.settings)
   miner.configure(one, values)
 end)
-each('bring up the dependencies', names, { jobs = #names, timeout = '30m', on_replay = 'repeat' }, function(name)
+each('install dependencies', names, { jobs = #names, timeout = '30m', on_replay = 'repeat' }, function(name)
   local store = utxo_store_of(name)
   local there = releases:in_namespace(name):status 'dependencies'
   if there and there.status == 'deployed' then

@@ -23,7 +23,7 @@ local p = recipe {
 }
 
 local nodes = node.find(p.folder, p.node)
-each('learn the secrets of', nodes, { key = 'name' }, secrets.mask) -- first: all that follows is read without them
+each('collect secrets to redact', nodes, { key = 'name' }, secrets.mask) -- first: all that follows is read without them
 
 local parts = { step('read the versions', function()
   return process.sh({
@@ -58,7 +58,7 @@ for _, one in ipairs(nodes) do
   end
 end
 
-local size = step('write the file', function()
+local size = step('write the feedback file', function()
   return fs.write(p.file, secrets.clean(table.concat(parts, '\n')) .. '\n', { mode = '0600' }).size
 end)
 output { file = p.file, size = ('%d kB'):format(math.ceil(size / 1000)), next = 'review the file, then send it' }

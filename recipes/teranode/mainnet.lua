@@ -92,7 +92,7 @@ local function check_archive(existing)
   end
 end
 
-local found = step('see what is there', function()
+local found = step('inspect the cluster', function()
   local existing = cluster_services.existing(home:in_namespace(name), name)
   check_archive(existing)
   log 'note: this recipe creates volumes and pods, and has not been tested with the peers of a public network'
@@ -106,7 +106,7 @@ local config = found.config
 local one = miner.of(home, name, p.network, config.services)
 operator.watch(home, releases, p, { name })
 -- The check has its own Secret, so that a wrong address does not replace that of a running node.
-step('see that pods reach the stores and the queue', { timeout = '10m', on_replay = 'repeat' }, function()
+step('check store and queue connectivity', { timeout = '10m', on_replay = 'repeat' }, function()
   local function given(key)
     return { valueFrom = { secretKeyRef = { name = 'teranode-check', key = key } } }
   end
@@ -118,7 +118,7 @@ step('see that pods reach the stores and the queue', { timeout = '10m', on_repla
   })
   one.place:delete 'secret/teranode-check'
 end)
-local id = step('make the secrets', { on_replay = 'repeat' }, function()
+local id = step('create secrets', { on_replay = 'repeat' }, function()
   miner.write_settings(one, 'secret/teranode-given', function()
     one.place:create_secret('teranode-given', {
       blockchain_store = p.blockchain_store, utxostore = p.utxostore, miner_wallet_private_keys = p.wallet_keys,
@@ -179,7 +179,7 @@ if p.seed then
   snapshot.forget(one)
 end
 
-local seen = step('see how far it is', { retry = timeouts.retry(p.patience) }, function()
+local seen = step('check sync progress', { retry = timeouts.retry(p.patience) }, function()
   one.folder = ('kubernetes/%s/%s'):format(home.options.context, name) -- heights are remembered by it
   local words, problem, is_behind = looking.progress(one, '1h')
   return { words = problem or words, is_synced = not is_behind and node.state(one) == 'RUNNING' }
@@ -187,7 +187,7 @@ end)
 if not seen.is_synced then
   output { syncing = seen.words, next = 'run the same command again at any time to see the progress' }
 else
-  step('ask for a block to mine', { retry = timeouts.retry(p.patience) }, function()
+  step('request a mining candidate', { retry = timeouts.retry(p.patience) }, function()
     node.rpc(one, 'getminingcandidate')
   end)
   local password = 'kubectl --namespace %s get secret teranode --output jsonpath={.data.rpc_pass} | base64 -d'

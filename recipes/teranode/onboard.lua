@@ -31,19 +31,19 @@ local p = recipe {
   end,
 }
 
-local has = step('look at this machine', function()
+local has = step('check system requirements', function()
   local found = machine.look 'regtest'
   log('Requirements for a private chain:' .. found.text)
   return { lacks = found.lacks }
 end)
 if #has.lacks > 0 then
-  gate('go on with too little', {
+  gate('approve insufficient resources', {
     text = ('This machine is below the minimum requirements for: %s. The node may be slow or '
       .. 'crash. Continue?'):format(table.concat(has.lacks, ', ')),
   })
 end
 
-step('meet the services', function()
+step('describe the services', function()
   for _, one in ipairs(services.choose(nil, 'regtest')) do
     log(('%s %s'):format(one.name, one.says))
   end
@@ -57,17 +57,17 @@ end
 local one = containers.write(its)[1]
 containers.up(its, { one }, true)
 
-local first = dashboard.make_block(one, 'make a block of yours')
+local first = dashboard.make_block(one, 'your first block')
 log(('Your block %d appears in the dashboard: %s'):format(first.height, dashboard.page(one, first)))
 
-local told = ask('what shall your next block say', {
+local told = ask('choose the coinbase text', {
   text = param.string { default = '/my first setting/', help = 'up to 40 letters, for everybody to read' },
 }, {
   text = ('The block says "%s". That is the setting coinbase_arbitrary_text.'):format(first.miner),
 })
 -- Teranode shows the text between two slashes. Without them, it also shows the random bytes that follow.
 local text = told.text:gsub('^/', ''):gsub('/$', '')
-step('write it into local.env', { on_replay = 'repeat' }, function()
+step('update local.env', { on_replay = 'repeat' }, function()
   if #told.text > 40 or told.text:find "['%c]" then
     fail {
       'the text must be one line of at most 40 characters, without single quotes', final = true,
@@ -88,9 +88,9 @@ step('start the containers with the new setting', { timeout = '1h' }, function()
   log('To do this manually, run `docker compose up --detach` in ' .. one.place)
   compose.up { project = one.project, folder = one.place, timeout = p.patience }
 end)
-containers.wait_until_healthy({ one }, p.patience, 'all services are healthy again')
+containers.wait_until_healthy({ one }, p.patience, 'wait for the restarted services')
 
-local second = dashboard.make_block(one, 'make a block with the new text')
+local second = dashboard.make_block(one, 'your second block')
 if not second.miner:find(told.text, 1, true) then
   fail {
     ('the block contains "%s", expected "%s"'):format(second.miner, told.text),

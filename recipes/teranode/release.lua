@@ -74,7 +74,7 @@ local folder, image = ('%s/%s'):format(p.folder, p.tag), ('%s:%s'):format(p.imag
 local tag = step('find the tag', { timeout = '15m', on_replay = 'repeat' }, function()
   return tags.find(p.source, scheme, version)
 end)
-local place = step('find the release page', function()
+local place = step('find the GitHub repository', function()
   local url = git.run({ 'remote', 'get-url', 'origin', folder = p.source, reads = true }).text
   return p.repository or url:gsub('%.git/*$', ''):match '([%w_.-]+/[%w_.-]+)/*$'
     or fail { url .. ' is not a GitHub repository', hint = 'runbook resume -p repository=OWNER/NAME' }
@@ -82,7 +82,7 @@ end)
 local github = { github = p.github, github_token = p.github_token, repository = place }
 local home = p.upgrade and miner.home(p)
 
-local published = step('see what is published', function()
+local published = step('check for an existing release', function()
   local function refuse(message, hint)
     fail { message, hint = hint, exit = 12, final = true }
   end
@@ -109,7 +109,7 @@ local published = step('see what is published', function()
   return false
 end)
 if home then
-  step('see that there is a testing environment', function()
+  step('check the test environment', function()
     local selector = 'app.kubernetes.io/managed-by=runbook'
     for _, object in ipairs(home:list { cluster.KIND, all_namespaces = true, selector = selector }) do
       local config = home:in_namespace(object.metadata.namespace):get('configmap/' .. object.spec.configMapName)
@@ -159,7 +159,7 @@ end
 if not published then
   local who = builders.find(p, folder)
   if p.approve then
-    step('have it approved', { timeout = '1h' }, function()
+    step('run the approval command', { timeout = '1h' }, function()
       process.sh { p.approve, cwd = p.source, env = { GIT_VERSION = p.tag, GIT_SHA = tag.commit }, idempotent = true }
     end)
   end
@@ -171,7 +171,7 @@ if not published then
   end
   -- One that fails leaves the other as it is: nothing is published before all are built.
   local built = parallel('build', work, { keep_going = true, timeout = '8h', on_replay = 'repeat' })
-  local files = step('make the checksums', function()
+  local files = step('write checksums', function()
     return checksums(built)
   end)
 
@@ -180,23 +180,23 @@ if not published then
     tags.refuse_moved(p.source, p.tag, tag.commit)
     return images.publish(p.image, p.tag, built, folder)
   end)
-  local page = step('write the page', { on_replay = 'repeat' }, function()
+  local page = step('draft the release', { on_replay = 'repeat' }, function()
     local notes = ('%s\n\nThe image is `%s@%s`. All is built of %s.'):format(tags.changes(p.source, tag), image, digest,
       tag.commit)
     return release_page.prepare(github, p.tag, notes, tag.commit)
   end)
-  each('send', files, {
+  each('upload assets', files, {
     key = 'name', timeout = '1h', retry = { attempts = 3, on = { 'RB0612' } }, on_replay = 'repeat',
   }, function(file)
     release_page.upload(github, page, file)
   end)
-  published = step('publish the page', { on_replay = 'repeat' }, function()
+  published = step('publish the release', { on_replay = 'repeat' }, function()
     tags.refuse_moved(p.source, p.tag, tag.commit)
     return release_page.publish(github, { id = page.id, tag_name = p.tag }, version.is_preview, is_still_newest())
   end)
 end
 if tag.is_newest then
-  step('make its image the latest', { on_replay = 'repeat' }, function()
+  step('tag the image as latest', { on_replay = 'repeat' }, function()
     if not is_still_newest() then
       return log(('a newer version has been tagged, so %s does not become latest'):format(p.tag))
     end

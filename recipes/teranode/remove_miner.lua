@@ -26,7 +26,7 @@ local function read_uid()
   return object and object.metadata.uid
 end
 
-local lost = step('see what would be lost', function()
+local lost = step('list volumes to delete', function()
   local disks = {}
   for index, claim in ipairs(one.place:list { 'persistentvolumeclaims' }) do
     disks[index] = ('%s (%s)'):format(claim.metadata.name, claim.spec.resources.requests.storage)
@@ -51,17 +51,17 @@ if not is_agreed then
   fail { 'nothing was removed: ' .. problem.message, final = true }
 end
 
-step('remove its services and its disk', { timeout = '20m', on_replay = 'repeat' }, function()
+step('delete the services and volume', { timeout = '20m', on_replay = 'repeat' }, function()
   teardown.check_same_miner(one, lost.uid, read_uid())
   one.place:delete(name)
   for _, its in ipairs(one.list) do -- they go after it
     one.place:wait { 'deployment/' .. its.kubernetes.deployment, deleted = true }
   end
 end)
-step('have the operator forget it', { timeout = '20m', on_replay = 'repeat' }, function()
+step('remove the miner from the operator', { timeout = '20m', on_replay = 'repeat' }, function()
   operator.forget(home, releases, p.operator, one.name, p.operator_proxy)
 end)
-step('remove its stores and secrets', { timeout = '20m' }, function()
+step('delete the stores and secrets', { timeout = '20m' }, function()
   if lost.is_ours then
     home:delete('namespace/' .. one.name)
   else

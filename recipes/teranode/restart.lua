@@ -30,7 +30,7 @@ local list = order.with_dependents(one.list, p.service)
 
 -- The operator takes back what `kubectl rollout restart` writes, and so restarts all a second time. So pods are
 -- deleted, by their names: a new one never is.
-local pods = step('see which pods there are', function()
+local pods = step('list pods', function()
   local found = {}
   for _, its in ipairs(list) do
     for _, pod in ipairs(one.place:list { 'pods', selector = 'app=' .. its.kubernetes.deployment }) do

@@ -21,7 +21,7 @@ local p = recipe {
 }
 
 local nodes = node.find(p.folder, p.node)
-local found = each('look at', nodes, { key = 'name', jobs = 3 }, function(one)
+local found = each('inspect nodes', nodes, { key = 'name', jobs = 3 }, function(one)
   return looking.at(one, p.patience)
 end)
 

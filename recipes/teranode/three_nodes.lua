@@ -31,7 +31,7 @@ local p = recipe {
   end,
 }
 
-step('look at this machine', function()
+step('check system requirements', function()
   local has = machine.look('regtest', 3)
   if #has.lacks > 0 then
     log('This machine may be too small. To start three nodes with far fewer resources, run: runbook run '

@@ -132,7 +132,7 @@ end
 --- @param count integer how many nodes
 --- @param range? string how addresses of Services begin; those in the files stay if absent
 local function bring_files(p, count, range)
-  step('write our addresses into the files', function()
+  step('prepare the node files', function()
     take_files_back() -- of a copy that was cut off, with other addresses
     fs.copy(p.files, FOLDER, { parents = true })
     for number = 1, range and count or 0 do
@@ -154,14 +154,14 @@ local function bring_files(p, count, range)
   local function on_machine(command)
     minikube.run { 'ssh', '--', command, profile = p.profile, idempotent = true }
   end
-  step('show them to the cluster', function()
+  step('upload the node files', function()
     process.run { cwd = FOLDER, idempotent = true, 'tar', '-cf', 'files.tar', unpack(folders) }
     minikube.run { 'cp', FOLDER .. '/files.tar', ARCHIVE, profile = p.profile, idempotent = true }
   end)
-  each('copy', folders, { retry = 5 }, function(folder)
+  each('extract the node files', folders, { retry = 5 }, function(folder)
     on_machine(('sudo tar -xof %s -C /data %s'):format(ARCHIVE, folder))
   end)
-  step('take them back', function()
+  step('remove temporary files', function()
     on_machine('sudo rm -f ' .. ARCHIVE)
     take_files_back()
   end)
@@ -224,7 +224,7 @@ function given.up(cluster, p, range)
   versioned_group(('kaleido/%s/files'):format(p.profile), files, function()
     bring_files(p, #names, not left_out.addresses and range)
   end)
-  step('free the volumes', { on_replay = 'repeat' }, function()
+  step('make released volumes available', { on_replay = 'repeat' }, function()
     for _, object in ipairs(objects) do
       local name = 'persistentvolume/' .. object.metadata.name
       local volume = object.kind == 'PersistentVolume' and cluster:get(name)
@@ -236,10 +236,10 @@ function given.up(cluster, p, range)
   webapp.wait_for_ingress(cluster)
   local manifests = 'manifests ' .. crypto.sha256(json.encode(objects)):sub(1, 8)
   versioned_group(('kaleido/%s/manifests'):format(p.profile), manifests, function()
-    step('apply them', { retry = 5 }, function()
+    step('apply the supplied manifests', { retry = 5 }, function()
       return cluster:apply { objects = objects, all_namespaces = true }
     end)
-    each('wait for', workloads, { jobs = #workloads }, function(name)
+    each('wait for the workloads', workloads, { jobs = #workloads }, function(name)
       return cluster:rollout_status { name, timeout = '10m' }
     end)
   end)

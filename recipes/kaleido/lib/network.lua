@@ -38,7 +38,7 @@ function network.nodes(folder, count, range, is_there)
   local function password_of(name)
     return secret(name .. ' password', { file = ('%s/%s.password'):format(folder, name) })
   end
-  local missing = step('see which keys are missing', function()
+  local missing = step('list missing keys', function()
     local files, lost = {}, {}
     for index = 1, count do
       local name = 'node-' .. index
@@ -62,7 +62,7 @@ function network.nodes(folder, count, range, is_there)
     end
     return files
   end)
-  step('keep the keys out of git', { on_replay = 'repeat' }, function()
+  step('add the keys to .gitignore', { on_replay = 'repeat' }, function()
     local is_written, problem = pcall(ignore_keys, folder)
     if not is_written and #missing > 0 then
       error(problem, 0)
@@ -70,7 +70,7 @@ function network.nodes(folder, count, range, is_there)
       log(('warning: git may not ignore the keys in %s: %s'):format(folder, problem.message))
     end
   end)
-  each('make', missing, function(file)
+  each('generate keys', missing, function(file)
     local path, name = folder .. '/' .. file, file:match '^node%-%d+'
     if file:find '%.json$' then
       return eth.keystore_write { path = path, password = password_of(name) }

@@ -79,7 +79,7 @@ end
 --- Fails if the chain has another number of nodes, be it one that is there or the one that this run has begun.
 --- @return string? the list of nodes of the chain that is there
 local function see_chain(cluster, p)
-  local chain = step('see whether there is a chain', function()
+  local chain = step('check for an existing chain', function()
     local there = cluster:get('configmap/' .. SHARED)
     local list = there and there.data['static-nodes.json']
     return { list = list, count = list and #json.decode(list) or p.nodes }
@@ -115,7 +115,7 @@ function ours.up(cluster, p, range)
       exit = 12,
     }
   end
-  step('hand over the keys', function()
+  step('create the key Secrets', function()
     for _, node in ipairs(nodes) do
       cluster:create_secret(node.name, {
         key = node.key, password = node.password, ['account.json'] = fs.read(node.keystore),
@@ -125,7 +125,7 @@ function ours.up(cluster, p, range)
   step('apply the manifests', function()
     return cluster:apply { objects = ours.objects(nodes) }
   end)
-  each('wait for', names, { jobs = #names }, function(name)
+  each('wait for the workloads', names, { jobs = #names }, function(name)
     return cluster:rollout_status { 'statefulset/' .. name, timeout = '10m' }
   end)
   return names, ('http://%s:8545'):format(names[1])

@@ -140,7 +140,7 @@ local function find_or_create_block(urls, names)
       from = own.account, to = own.account, value = '0x0', gasPrice = '0x0', nonce = ('0x%x'):format(own.sent),
     } } }
   end)
-  return wait_until('it is in a block', { timeout = '1m', every = '1s' }, function()
+  return wait_until('wait for the transaction', { timeout = '1m', every = '1s' }, function()
     if sent_by(own.account, 'latest') > own.sent then
       local block = ask(url, 'eth_getBlockByNumber', 'latest', false)
       return { number = block.number, hash = block.hash }
@@ -159,14 +159,14 @@ function proof.of(cluster, names)
       service.stop('pod-' .. name .. '-0')
     end
   end)
-  local urls = each('reach', names, { jobs = 8 }, function(name)
+  local urls = each('forward RPC ports', names, { jobs = 8 }, function(name)
     return 'http://' .. cluster:port_forward({ ('pod/%s-0'):format(name), port = 8545 }).address
   end)
-  wait_for('the nodes agree on a leader', '5m', function()
+  wait_for('wait for a raft leader', '5m', function()
     return consensus_problem(urls, names)
   end)
   local block = find_or_create_block(urls, names)
-  wait_for('all nodes have this block', '1m', function()
+  wait_for('wait for the block on all nodes', '1m', function()
     return block_problem(urls, names, block)
   end)
   return block.hash, function(web)

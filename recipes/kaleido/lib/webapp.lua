@@ -117,10 +117,10 @@ end
 --- @param profile string name of the cluster
 --- @return string its URL
 function webapp.url(profile)
-  local url = step('find its address', function()
+  local url = step('read the minikube IP', function()
     return 'http://' .. minikube.run({ 'ip', profile = profile, reads = true }).text
   end)
-  wait_until('the web application answers', { timeout = '5m' }, function()
+  wait_until('wait for the web application URL', { timeout = '5m' }, function()
     return http.get(url).status == 200
   end)
   return url
@@ -135,7 +135,7 @@ end
 --- @param chain kaleido.Chain
 local function wait_for_chain(cluster, chain)
   local reason
-  wait_until('the web application reaches the chain', { timeout = '2m', why = function() return reason end }, function()
+  wait_until('wait for the chain connection', { timeout = '2m', why = function() return reason end }, function()
     local output = cluster:exec({
       'node', '--eval', FIND_BLOCK, chain.url, chain.block,
       object = 'deployment/racecourse', timeout = '30s', reads = true,
@@ -157,11 +157,11 @@ function webapp.up(cluster, p, chain)
     docker.command { 'tag', id, name, idempotent = true }
     return name
   end)
-  step('bring its image', { timeout = '10m' }, function()
+  step('load the web application image', { timeout = '10m' }, function()
     minikube.images({ image }, { profile = p.profile })
   end)
   webapp.wait_for_ingress(cluster)
-  step('apply the web application', { retry = 5 }, function()
+  step('deploy the web application', { retry = 5 }, function()
     cluster:apply { objects = webapp.objects(image) }
   end)
   step('wait for the web application', function()

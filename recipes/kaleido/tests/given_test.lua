@@ -210,7 +210,7 @@ test('manifests that return to an earlier version are applied again', function()
   run = run:resume()
   local applied = {}
   for _, call in ipairs(run.calls) do
-    if call.name == 'kubectl.apply' and call.step:find 'apply them' then
+    if call.name == 'kubectl.apply' and call.step:find 'apply the supplied manifests' then
       table.insert(applied, json.encode(call.options):match '"a":"(%a+)"')
     end
   end
@@ -228,7 +228,7 @@ test('a resume does not apply the manifests of two finished calls again', functi
   run = run:resume { answers = { finish = true } }
   local applied = 0
   for _, call in ipairs(run.calls) do
-    applied = applied + (call.name == 'kubectl.apply' and call.step:find 'apply them' and 1 or 0)
+    applied = applied + (call.name == 'kubectl.apply' and call.step:find 'apply the supplied manifests' and 1 or 0)
   end
   test.equal({ run.status, applied }, { 'ok', 2 })
 end)

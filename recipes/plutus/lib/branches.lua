@@ -81,7 +81,7 @@ end
 --- @param base? string the remote's own choice if absent
 --- @return plutus.Branch
 function branches.open(p, checkout, name, base)
-  local branch = step('open a branch', { timeout = '30m', on_replay = 'repeat' }, function()
+  local branch = step('check out a branch', { timeout = '30m', on_replay = 'repeat' }, function()
     local opened = { name = name, base = base, checkout = checkout, password = p.github_token }
     local remote = run(opened, { 'ls-remote', '--symref', 'origin', 'HEAD', reads = true, password = p.github_token })
     opened.base = base or remote.text:match 'refs/heads/(%S+)'
@@ -152,7 +152,7 @@ end
 --- @param question string
 --- @param show? table more that the answer is about
 function branches.approve(diff, question, show)
-  gate('publish it', { text = ('%s\n\n%s'):format(question, diff), show = show })
+  gate('approve the push', { text = ('%s\n\n%s'):format(question, diff), show = show })
 end
 
 --- Commits and pushes what has changed, and opens the pull request.
@@ -198,7 +198,7 @@ end
 --- @param pull table of branches.publish
 --- @param is_there fun(read: fun(path: string): string?): boolean whether the base's files say so
 function branches.wait(p, branch, pull, is_there)
-  wait_until('the pull request is merged', {
+  wait_until('wait for the merge', {
     timeout = '30d',
     every = '30s',
     why = function()

@@ -99,11 +99,11 @@ end
 --- @param cluster nomad.Cluster
 --- @param branch plutus.Branch
 --- @param is_needed boolean
---- @param what string what core-1 alone can do: "make the namespace erin"
+--- @param what string what core-1 alone can do: "create the namespace erin"
 function core.deploy(p, cluster, branch, is_needed, what)
   if not p.core then
     if is_needed then
-      manual('have core-1 deployed', { text = BY_HAND:format(what) })
+      manual('deploy core-1 manually', { text = BY_HAND:format(what) })
     end
     return
   end
@@ -147,7 +147,7 @@ end
 --- @param cluster nomad.Cluster
 --- @param name string
 function core.wait(cluster, name)
-  wait_until('nomad has the namespace', {
+  wait_until('wait for the namespace', {
     timeout = '15m',
     why = function()
       return 'core-1 creates the namespace within a minute of being deployed. For details, run on core-1: journalctl '

@@ -63,7 +63,7 @@ end
 
 --- What terraform would do in a workspace, a line each; or why it cannot say so.
 local function plan(p, name)
-  local made = step('prepare', { timeout = '1h' }, function()
+  local made = step('build the terraform configuration', { timeout = '1h' }, function()
     local folder, built = fs.temp(), nix.build(('clusters.%s.output'):format(name), { folder = p.ops })
     fs.copy(built, folder .. '/config.tf.json')
     local has_names = json.decode(fs.read(built)).terraform.backend.remote -- elsewhere each has a state of its own
@@ -89,7 +89,7 @@ end
 --- @param p table parameters ops, before
 --- @return table<string, string> commands by machine and workspace
 function infrastructure.report(p)
-  local changed = step('see what else has changed', { timeout = '2h' }, function()
+  local changed = step('find infrastructure changes', { timeout = '2h' }, function()
     return compare(p)
   end) or { systems = {}, workspaces = {} }
   local commands = {}

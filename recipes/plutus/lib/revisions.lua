@@ -28,7 +28,7 @@ function revisions.update(p, ops, base, folder, found, are_chosen, shared_with)
         ('%s: Bump %s to %s'):format(folder, key, found[key].commit)
     end)
   end
-  local changed = step('compare', function()
+  local changed = step('compare revisions', function()
     local keys = {}
     for key, one in pairs(found) do
       local path = path_of(key)
@@ -58,7 +58,7 @@ function revisions.update(p, ops, base, folder, found, are_chosen, shared_with)
     gate('deploy these commits', { text = text, show = shown })
   end
   local is_protected = false
-  for _, one in pairs(each('update', changed, { on_replay = 'repeat' }, function(key)
+  for _, one in pairs(each('update revisions', changed, { on_replay = 'repeat' }, function(key)
     local is_written, problem = pcall(write, key, base)
     if not is_written and not (problem.detail or {}).protected then
       error(problem, 0)

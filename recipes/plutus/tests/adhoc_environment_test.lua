@@ -14,7 +14,7 @@ local function world(options, repositories)
       github_token = 'correct horse token', description = 'Erin\'s "own" ${place}',
     },
     answers = {
-      ['publish it'] = true,
+      ['approve the push'] = true,
       ['make the secret erin-test github'] = { ID = 'client id of erin', KEY = 'correct horse battery' },
     },
     calls = { github, nomad, vault, plutus.cue(github, options.errors), ['http.get'] = { status = 200 } },
@@ -203,7 +203,7 @@ test('the secret and the namespace are there before the merge, which begins a de
   local order = {}
   for _, call in ipairs(run.calls) do
     order[#order + 1] = ({ ['vault.put'] = 'secret', ['nomad.run_job'] = 'job' })[call.name]
-      or call.step == 'make the namespace' and call.options.method == 'PUT' and 'namespace'
+      or call.step == 'create the namespace' and call.options.method == 'PUT' and 'namespace'
       or call.step == 'open the pull request' and call.options.method == 'POST' and 'pull request' or nil
   end
   test.equal(order, { 'namespace', 'secret', 'pull request', 'job' })
@@ -211,9 +211,9 @@ end)
 
 test('where the token may make no namespace, a person deploys core-1 after the merge', function()
   local options, github, nomad = world { nomad = { denied = true } }
-  options.answers['have core-1 deployed'] = false
+  options.answers['deploy core-1 manually'] = false
   local run = test.run('../adhoc_environment.lua', options)
-  test.equal({ run.error.code, run.error.path }, { 'RB1218', 'have core-1 deployed' })
+  test.equal({ run.error.code, run.error.path }, { 'RB1218', 'deploy core-1 manually' })
   test.equal(main(github)['revisions/erinTest/marlowe.cue'] ~= nil, true)
   test.equal(nomad.state().running, {})
 end)
@@ -269,7 +269,7 @@ end)
 test('without a token for GitHub a person opens the pull request', function()
   local options = world()
   options.params.github_token = nil
-  options.answers['publish it'] = false
+  options.answers['approve the push'] = false
   local run = test.run('../adhoc_environment.lua', options)
   test.equal(run.error.code, 'RB1218')
 end)
@@ -294,7 +294,7 @@ test('revisions that are not there, or not built, are noticed before anything is
   test.equal(run.error.message, 'example/marlowe-cardano has no commit nowhere')
   options = world { github = { unbuilt = true } }
   options.params.revisions = { marlowe = 'feature/erin' }
-  options.answers['publish it'] = nil
+  options.answers['approve the push'] = nil
   run = test.run('../adhoc_environment.lua', options)
   test.equal(run.status, 'waiting')
 end)

@@ -12,7 +12,7 @@ local function world(branch, rule, options)
       environment = 'pioneers', branch = branch, upstream = { '../marlowe-cardano' }, ops = '../plutus-ops',
       github_token = 'correct horse token',
     },
-    answers = { ['marlowe-cardano/publish it'] = true, ['deploy these commits'] = true },
+    answers = { ['marlowe-cardano/approve the push'] = true, ['deploy these commits'] = true },
     calls = { github, plutus.cue(github), ['process.sh'] = test.real }, -- what bash makes of a name
   }, github
 end

@@ -15,7 +15,7 @@ local function world(nomad_options)
       github_token = 'correct horse token',
     },
     answers = {
-      ['publish it'] = true, ['what becomes of the secret pioneers github'] = { delete = true },
+      ['approve the push'] = true, ['what becomes of the secret pioneers github'] = { delete = true },
     },
     calls = { github, nomad, vault, plutus.cue(github) },
   }, github, nomad, vault
@@ -102,7 +102,7 @@ end)
 test('a namespace that core-1 should delete is checked', function()
   local permissions = {}
   local options, _, nomad = world(permissions)
-  permissions.denied, options.answers['have core-1 deployed'] = true, true
+  permissions.denied, options.answers['deploy core-1 manually'] = true, true
   local run = test.run('../remove_environment.lua', options)
   test.equal({ run.status, run.error.path }, { 'failed', 'wait for the namespace to be deleted' })
   nomad.state().spaces.pioneers = nil

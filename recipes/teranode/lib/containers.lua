@@ -56,7 +56,7 @@ end
 
 --- Makes the passwords of the databases that are missing, each in a step of its own: it is made once.
 local function make_passwords(p)
-  each('make the database password of', p.names, { on_replay = 'repeat' }, function(name)
+  each('generate database passwords', p.names, { on_replay = 'repeat' }, function(name)
     local file = folder_of(p, name) .. '/postgres_password'
     git_ignore.directory(folder_of(p, name))
     if not fs.exists(file) then
@@ -214,7 +214,7 @@ function containers.check_dependencies(p)
   if #given == 0 then
     return
   end
-  step('see that what it needs is there', function()
+  step('check dependencies', function()
     for _, one in ipairs(given) do
       refuse_localhost(one.url)
       dependencies.check(one)
@@ -272,10 +272,10 @@ end
 --- @param starts_again? boolean a later step of the recipe applies local.env again
 function containers.up(p, nodes, starts_again)
   local project = compose.project { p.project, folder = p.place, timeout = p.patience }
-  local before = step('see what runs already', function()
+  local before = step('check running services', function()
     return start_times(project)
   end)
-  step('get the images', { timeout = '2h' }, function()
+  step('pull the images', { timeout = '2h' }, function()
     compose.run {
       'pull', '--policy', 'missing', project = p.project, folder = p.place, timeout = '2h', idempotent = true,
     }
@@ -305,7 +305,7 @@ function containers.wait_until_healthy(nodes, patience, title)
       all[#all + 1] = { node = one, name = name, explain = node_log.explainer(containers, one, name) }
     end
   end
-  node.wait_for(all, title or 'all services are healthy', { timeout = patience, every = '1s' }, function(its)
+  node.wait_for(all, title or 'wait for healthy services', { timeout = patience, every = '1s' }, function(its)
     local is_ready, why = node.health(its.node, its.name)
     if is_ready then
       return true, ''

@@ -20,20 +20,20 @@ function dashboard.page(one, block)
   return ('%s/viewer/block/?hash=%s'):format(one.asset, block.hash)
 end
 
---- Has a node of regtest make a block, once, and finds it in the dashboard.
+--- Mines one block on regtest, and waits until the dashboard shows it.
 --- @param one teranode.Node
---- @param title string of the step
+--- @param label string describes the block in the step names, such as 'your first block'
 --- @return { height: integer, hash: string, miner: string }
-function dashboard.make_block(one, title)
-  local before = step('before: ' .. title, function()
+function dashboard.make_block(one, label)
+  local before = step('read the height before ' .. label, function()
     return node.height(one).blocks
   end)
-  step(title, { on_replay = 'repeat' }, function()
+  step('mine ' .. label, { on_replay = 'repeat' }, function()
     if node.height(one).blocks == before then
       node.rpc(one, 'generate', { 1 }, { idempotent = true })
     end
   end)
-  return wait_until('find it in the dashboard: ' .. title, { timeout = '1m', every = '500ms' }, function()
+  return wait_until(('wait for %s in the dashboard'):format(label), { timeout = '1m', every = '500ms' }, function()
     for _, block in ipairs(dashboard.blocks(one)) do
       if block.height == before + 1 then
         return { height = block.height, hash = block.hash, miner = block.miner }

@@ -286,7 +286,7 @@ end
 --- whether it has seen the newest.
 local function wait_for_operator(one, list, patience)
   local reason
-  wait_until('the operator has seen it', {
+  wait_until('wait for the operator to reconcile', {
     timeout = patience,
     every = '1s',
     why = function()
@@ -345,7 +345,7 @@ function miner.wait(one, list, patience)
       one.place:rollout_status { 'deployment/' .. its.kubernetes.deployment, timeout = patience }
     end
   end
-  node.wait_for(list, 'healthy', { timeout = patience, every = '1s' }, function(its)
+  node.wait_for(list, 'wait for healthy pods', { timeout = patience, every = '1s' }, function(its)
     local is_well, why = health(one, its)
     return is_well, ('%s: %s'):format(its.name, why)
   end)

@@ -147,7 +147,7 @@ end
 --- @param p table parameters operator, operator_version, operator_proxy
 --- @param names string[] of the miners
 function operator.watch(home, releases, p, names)
-  each('make the namespace', { miner.HOME, unpack(names) }, { on_replay = 'repeat' }, function(name)
+  each('create namespaces', { miner.HOME, unpack(names) }, { on_replay = 'repeat' }, function(name)
     make_namespace(home, name)
   end)
   -- A failed attempt of the next step changes the release's status or the containers' image.
@@ -158,7 +158,7 @@ function operator.watch(home, releases, p, names)
       proxies = find_proxies(home, p.operator_proxy),
     }
   end)
-  step('have the operator watch them', { timeout = '20m', on_replay = 'repeat' }, function()
+  step('install or update the operator', { timeout = '20m', on_replay = 'repeat' }, function()
     local there = releases:status(RELEASE)
     local wanted, seen = watched(home, there and there.values, names)
     local installed = deployed_version(there)

@@ -42,7 +42,7 @@ function private_chain.compare(nodes)
   if #compared < 2 then
     return {}
   end
-  local tips, leaders = each('read the height of', compared, { key = 'name' }, node.height), {}
+  local tips, leaders = each('read chain tips', compared, { key = 'name' }, node.height), {}
   for _, one in ipairs(compared) do
     local group = assert(private_chain.group(one))
     if not leaders[group] or tips[one.name].blocks > tips[leaders[group].name].blocks then
@@ -50,7 +50,7 @@ function private_chain.compare(nodes)
     end
   end
   local problems = {}
-  local found = each('compare the chain of', compared, { key = 'name', jobs = #compared }, function(one)
+  local found = each('compare chain tips', compared, { key = 'name', jobs = #compared }, function(one)
     local leader = leaders[private_chain.group(one)]
     if tips[one.name].hash == tips[leader.name].hash then
       return nil

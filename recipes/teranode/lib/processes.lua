@@ -128,7 +128,7 @@ end
 --- @param one teranode.Node
 function processes.stop(one)
   local names = node.processes(one)
-  each('stop the process', names, { jobs = #names, keep_going = true }, function(name)
+  each('stop processes', names, { jobs = #names, keep_going = true }, function(name)
     local before = known(one, name)
     if before then
       service.stop { full_name(one, name), run = before.run, grace = GRACE }

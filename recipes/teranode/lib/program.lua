@@ -89,7 +89,7 @@ end
 --- @param from string a folder with teranode.run, a source checkout, an archive (.tar.gz, also a URL), or an image
 --- @return string folder absolute
 function program.get(folder, from)
-  return step('get the program', { timeout = '2h', on_replay = 'repeat' }, function()
+  return step('install teranode', { timeout = '2h', on_replay = 'repeat' }, function()
     local is_url = from:find '^https?://'
     local is_local = not is_url and (fs.exists(from) or from:find '^[./~]')
     if is_local and not fs.exists(from) then

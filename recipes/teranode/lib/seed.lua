@@ -96,7 +96,7 @@ end
 --- @param from string a folder with HASH.utxo-headers and HASH.utxo-set, or the URL of a .zip with them
 --- @param p table parameters of `binary`
 function seed.plant(one, from, p)
-  step('begin with the snapshot', { timeout = '3d', on_replay = 'repeat' }, function()
+  step('load the snapshot', { timeout = '3d', on_replay = 'repeat' }, function()
     local data = one.folder .. '/data'
     if fs.exists(data) and #fs.list(data) > 0 then
       return log 'the node already has data'

@@ -73,7 +73,7 @@ end
 --- Ends the run where the URL of a snapshot is that of something else.
 --- @param url string https://HOST/…/HASH.utxo-set
 function snapshot.check(url)
-  step('see that the seed is a snapshot', function()
+  step('validate the snapshot URL', function()
     local looked = process.sh { -- Lua does not see the name of the file: long parts of a URL may be keys
       [[grep -Eqx 'https?://.+/[0-9a-fA-F]{64}\.utxo-set' <<<"$URL"]], env = { URL = url }, reads = true, quiet = true,
       check = false,
@@ -93,7 +93,7 @@ end
 --- @param options teranode.ClusterOptions
 --- @param url string that of snapshot.check
 function snapshot.plant(one, options, url)
-  step('begin with the snapshot', { timeout = '3d', on_replay = 'repeat' }, function()
+  step('load the snapshot', { timeout = '3d', on_replay = 'repeat' }, function()
     miner.make(one, options) -- the operator makes its disk
     if one.place:get(cluster.KIND .. '/' .. one.name).spec.blockchain.enabled then
       return log 'the node already has data'
@@ -125,7 +125,7 @@ end
 --- Removes the Job and its Secret, once the services run.
 --- @param one teranode.Miner
 function snapshot.forget(one)
-  step('remove what has filled the stores', function()
+  step('delete the seed job', function()
     one.place:delete('job/' .. NAME)
     one.place:delete('secret/' .. NAME)
   end)

@@ -41,7 +41,7 @@ end
 --- @param nodes teranode.Node[]
 --- @return boolean
 function starting.is_done(nodes)
-  return step('see what runs already', function()
+  return step('check running services', function()
     local is_done, stopped = true, {}
     for _, one in ipairs(nodes) do
       local found = WAYS[one.way].look(one)
@@ -78,7 +78,7 @@ end
 local function start_blockchain(one, patience)
   local way, name, responses = WAYS[one.way], node.processes(one, 'blockchain')[1], 0
   way.start(one, name)
-  wait_for(one, name, patience, 'its state machine answers', function()
+  wait_for(one, name, patience, 'wait for the state machine', function()
     responses = node.state(one) and responses + 1 or 0 -- a process that crashes at startup may respond once
     return responses >= 2, 'its state machine is not ready'
   end)
@@ -123,7 +123,7 @@ function starting.all(nodes, stages, patience)
       key = 'key', jobs = #items, keep_going = true, on_replay = 'repeat',
     }, function(item)
       WAYS[item.node.way].start(item.node, item.name)
-      wait_for(item.node, item.name, patience, 'its health page is green', function()
+      wait_for(item.node, item.name, patience, 'wait for the health check', function()
         return node.health(item.node, item.service)
       end)
     end)
@@ -133,7 +133,7 @@ end
 --- Waits until a node's height is above `before`. On a public network, it may instead have all blocks of its peers.
 local function wait_for_height(one, before, patience)
   local at
-  node.wait_for({ one }, 'the height rises', { timeout = patience, every = '1s' }, function()
+  node.wait_for({ one }, 'wait for new blocks', { timeout = patience, every = '1s' }, function()
     local blocks = node.height(one).blocks
     local reason = ('%s is at height %d; for details, run: %s'):format(one.name, blocks, hints.status(one))
     if blocks > before or one.network == 'regtest' then
@@ -169,7 +169,7 @@ end
 function starting.wait_for_blocks(nodes, patience, is_unchanged)
   patience = patience or '5m'
   local first, retry = nodes[1], timeouts.retry(patience)
-  local before = step('see the height', { retry = retry }, function()
+  local before = step('read the block height', { retry = retry }, function()
     return node.height(first)
   end)
   if not before or first.network == 'regtest' and not first.rpc then
@@ -179,7 +179,7 @@ function starting.wait_for_blocks(nodes, patience, is_unchanged)
   end
   local needs_block = not is_unchanged or before.blocks == 0
   if needs_block then
-    step('make a block', { retry = retry, on_replay = 'repeat' }, function()
+    step('mine a block', { retry = retry, on_replay = 'repeat' }, function()
       if node.height(first).blocks == before.blocks then
         node.rpc(first, 'generate', { 1 }, { idempotent = true })
       end

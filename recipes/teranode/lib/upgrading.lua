@@ -269,11 +269,11 @@ function upgrading.run(all, chosen, image_of, p, undone)
   end
   log('Newer versions migrate the stores, and an older version may be unable to start with migrated stores. If the '
     .. 'versions have different consensus rules, use -p together=true. See ' .. CHANGES)
-  local share_a_chain, difference = try_group('before', function()
+  local share_a_chain, difference = try_group('run pre-upgrade checks', function()
     compare_chains(waiting, all, p.patience, {})
   end)
   if not share_a_chain then -- the comparison after each batch could not pass either, so it is skipped
-    gate('upgrade miners that are not well', {
+    gate('approve upgrading unhealthy miners', {
       text = ('The miners are not on the same chain: %s. If you approve, their chains are '
         .. 'not compared after the upgrade.'):format(difference.message),
     })

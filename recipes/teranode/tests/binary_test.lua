@@ -109,7 +109,7 @@ test('a public node that has only the peers of an earlier start is not reported 
     return call.method == 'getpeerinfo' and { peer } or teranode.rpc(call, 1)
   end
   local run = test.run('../binary.lua', options(its, { network = 'testnet' }))
-  test.equal({ run.status, run.error.path }, { 'failed', 'the height rises' })
+  test.equal({ run.status, run.error.path }, { 'failed', 'wait for new blocks' })
   test.run('../status.lua', { after = run })
   local lonely = test.run('../status.lua', { after = run, params = { patience = '0s' } })
   test.equal(lonely.error.message, 'testnet has no peers')
@@ -248,7 +248,7 @@ test('a health page is ready only with HTTP status 200 and a body that reports i
     local status, body, expected = unpack(case)
     local shown = test.run('../status.lua',
       { after = run, calls = { ['http.get'] = { status = status, value = body } } })
-    test.equal(shown.steps['look at/regtest'].result.text:match '\n   asset +([^\n]+)', expected)
+    test.equal(shown.steps['inspect nodes/regtest'].result.text:match '\n   asset +([^\n]+)', expected)
     test.equal(shown.exit, expected == 'ready' and 0 or 1)
   end
 end)

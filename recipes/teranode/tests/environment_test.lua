@@ -151,7 +151,7 @@ test('a repair of the operator succeeds only when its rollout does', function()
   } } }
   params.operator_proxy = 'mirror.test/proxy:typo'
   run = test.run('../environment.lua', { after = run, params = params })
-  test.equal(run.error.path, 'have the operator watch them')
+  test.equal(run.error.path, 'install or update the operator')
   run = run:resume()
   test.equal(run.status, 'failed')
   params.operator_proxy = 'mirror.test/proxy:v1'
@@ -231,7 +231,7 @@ test('after a cancelled run, a miner gets the UTXO store that its Secret names',
   local run = test.run('../environment.lua', { calls = played.calls, params = params }):cancel()
   params.utxo_store = 'postgres'
   local other = test.run('../environment.lua', { after = run, params = params })
-  test.equal({ other.exit, other.steps['make the namespace'] }, { 2 })
+  test.equal({ other.exit, other.steps['create namespaces'] }, { 2 })
   params.utxo_store = nil
   test.equal(test.run('../environment.lua', { after = run, params = params }).status, 'ok')
   test.equal(played.releases['miner1/dependencies'].values.aerospike, { enabled = true })

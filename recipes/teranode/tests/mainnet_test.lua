@@ -33,7 +33,7 @@ test('a node says how far it is, and then where miners find it, through crashes'
   world.blocks, world.states.mainnet = 938000, 'RUNNING'
   local again = test.run('../mainnet.lua', {
     after = run, params = options(played).params,
-    may_differ = { 'steps.see how far it is.result.words' }, -- since when
+    may_differ = { 'steps.check sync progress.result.words' }, -- since when
   })
   test.equal({ again.status, again.outputs.address }, { 'ok', 'http://rpc.mainnet.svc.cluster.local:9292' })
 end)
@@ -41,7 +41,7 @@ end)
 test('stores that pods do not reach end the run before the node is made', function()
   local played = miners.cluster { broken = { 'postgres:17' } }
   local run = test.run('../mainnet.lua', options(played))
-  test.equal({ run.status, run.error.path }, { 'failed', 'see that pods reach the stores and the queue' })
+  test.equal({ run.status, run.error.path }, { 'failed', 'check store and queue connectivity' })
   test.equal(played.objects()['mainnet/cluster.teranode.bsvblockchain.org/mainnet'], nil)
 end)
 
@@ -74,7 +74,7 @@ test('services do not start on a part of a snapshot, whoever leaves the seed out
   local played = miners.cluster { broken = { 'teranode:v9' } }
   local seed = 'https://seeds.example.com/938000/' .. HASH .. '.utxo-set'
   local run = test.run('../mainnet.lua', options(played, { image = 'teranode:v9', seed = seed }))
-  test.equal({ run.status, run.error.path }, { 'failed', 'begin with the snapshot' })
+  test.equal({ run.status, run.error.path }, { 'failed', 'load the snapshot' })
   test.equal(run:cancel().status, 'cancelled')
   local other = test.run('../mainnet.lua', { after = run, params = options(played).params })
   test.equal(other.error.message, 'a snapshot was only partly loaded into the stores of mainnet')
@@ -138,7 +138,7 @@ test('a node that archives keeps doing so, and the hints name the node and its c
     params.context = 'production'
     return test.run('../mainnet.lua', { after = run, params = options(played, params).params })
   end
-  test.equal(#again({}).steps['see what is there'].result.config.services, 12)
+  test.equal(#again({}).steps['inspect the cluster'].result.config.services, 12)
   test.equal(again({ archive = false }).error.message,
     'mainnet runs the archive services, and this recipe does not stop services')
   test.equal(again({ image = 'teranode:v2' }).error.hint, 'to change the image: runbook run recipes/teranode/upgrade '
@@ -157,7 +157,7 @@ test("an unreachable store does not replace a running node's, and a resume uses 
   end
   given.env.UTXOSTORE = STORE .. '-typo'
   run = test.run('../mainnet.lua', { after = run, params = given.params, env = given.env })
-  test.equal({ run.status, run.steps['make the secrets'] }, { 'failed' })
+  test.equal({ run.status, run.steps['create secrets'] }, { 'failed' })
   given.env.UTXOSTORE = STORE
   test.equal({ run:resume({ env = given.env }).status, played.objects()['mainnet/secret/teranode-check'] }, { 'ok' })
 end)

@@ -6,7 +6,7 @@ local teranode = require 'for_tests'
 --- @param answer string what the next block shall say
 local function options(docker, answer)
   local all = teranode.options(docker)
-  all.answers = { ['go on with too little'] = true, ['what shall your next block say'] = { text = answer } }
+  all.answers = { ['approve insufficient resources'] = true, ['choose the coinbase text'] = { text = answer } }
   return all
 end
 

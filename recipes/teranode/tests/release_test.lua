@@ -316,7 +316,7 @@ test('a cluster with only a production node is rejected before anything is built
   local options = world { upgrade = true }
   options.calls[#options.calls + 1] = played.calls[1]
   local run = test.run('../release.lua', options)
-  test.equal({ run.exit, run.error.path }, { 40, 'see that there is a testing environment' })
+  test.equal({ run.exit, run.error.path }, { 40, 'check the test environment' })
 end)
 
 test('a resumed release does not become latest if a newer version has been tagged since', function()

@@ -29,7 +29,7 @@ local function fail_after_start(recipe, mock, lacks_overrides)
   end
   mock['jsonrpc.call'] = test.failure('RB0711', RPC_ERROR.message)
   local run = test.run(('../%s.lua'):format(recipe), options)
-  test.equal(run.error.path, 'see the height')
+  test.equal(run.error.path, 'read the block height')
   mock['jsonrpc.call'] = respond
   return run
 end
@@ -50,7 +50,7 @@ test('a run fails for a deployment that was deleted after its start', function()
   local played = miners.cluster { world = { rpc_error = RPC_ERROR } }
   local params = { miners = 1, services = { 'blockchain', 'blockassembly', 'rpc' }, patience = '20s' }
   local run = test.run('../environment.lua', { calls = played.calls, params = params })
-  test.equal(run.error.path, 'see the height')
+  test.equal(run.error.path, 'read the block height')
   played.world.rpc_error = nil
   played.calls[1]['kubectl.delete'] { object = 'deployment/block-assembly', namespace = 'miner1', context = 'test' }
   run = run:resume()
@@ -158,14 +158,14 @@ end)
 test('onboard asks about a corrected local.env, and the containers get it', function()
   local docker = teranode.docker()
   local options, up = teranode.options(docker), docker['compose.up']
-  options.answers = { ['go on with too little'] = true, ['what shall your next block say'] = { text = '/ada/' } }
+  options.answers = { ['approve insufficient resources'] = true, ['choose the coinbase text'] = { text = '/ada/' } }
   docker['compose.up'] = test.in_order(up, test.failure('RB0901', 'a container has exited'), up)
   local run = test.run('../onboard.lua', options)
   test.equal(run.error.path, 'start the containers with the new setting')
   local path = run.folder .. '/teranode/single-regtest/local.env'
   fs.write(path, fs.read(path) .. "corrected='true'\n")
   run = run:resume()
-  test.equal({ run.exit, run.error.path }, { 11, 'write it into local.env' })
-  run = run:resume { reuse = 'write it into local.env' }
+  test.equal({ run.exit, run.error.path }, { 11, 'update local.env' })
+  run = run:resume { reuse = 'update local.env' }
   test.equal({ run.status, docker.state().settings:match 'corrected' }, { 'ok', 'corrected' })
 end)

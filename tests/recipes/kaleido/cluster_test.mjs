@@ -58,7 +58,7 @@ test('five nodes share a block', async (t) => {
   const runbook = (...args) => project.run('runbook', ...args);
   writeFileSync(join(project.folder, 'bin/local_images'), '');
   writeFileSync(join(project.folder, 'bin/docker'), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
-  const paused = runbook('run', 'recipes/kaleido/cluster', '--until', 'all nodes have this block');
+  const paused = runbook('run', 'recipes/kaleido/cluster', '--until', 'wait for the block on all nodes');
   assert.match(paused.stderr, /ok +wait for the block on all nodes/);
   assert.equal(project.kubectl('delete', 'statefulset', 'node-3').status, 0);
   const resumed = runbook('resume');

@@ -10,7 +10,7 @@ test('a branch of marlowe-cardano deploys by the edited script, which GitHub run
   const site = await Site.begin(t, { projects: { 'marlowe-cardano': 'marlowe' }, told: { secrets: [] } });
   site.must(['git', '-C', 'marlowe-cardano', 'push', '--quiet', 'origin', 'HEAD:refs/heads/feature/Hernan2']);
   const params = { environment: 'hernan', branch: 'feature/Hernan2', upstream: 'marlowe-cardano' };
-  const answers = ['--approve', 'marlowe-cardano/publish it', '--approve', 'deploy these commits'];
+  const answers = ['--approve', 'marlowe-cardano/approve the push', '--approve', 'deploy these commits'];
   const { code, output } = await site.run('autodeploy', params, ...answers);
   assert.equal(code, 0, output);
   assert.match(output, /git merge origin\/\w+; git push/);

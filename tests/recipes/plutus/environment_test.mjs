@@ -29,7 +29,7 @@ async function killed(site, run) {
     run.child.kill('SIGKILL');
     await run.ended;
     output += `${run.output}\n--- killed\n`;
-    run = site.runbook('resume', '@last', '--approve', 'publish it');
+    run = site.runbook('resume', '@last', '--approve', 'approve the push');
   }
   return { code: (await run.ended).code, output: output + run.output };
 }
@@ -52,7 +52,7 @@ test('an environment is merged, deployed and taken away, whatever kills the reci
   const names = ['erin', 'ada'].flatMap((environment) => parts.map((part) => `${part}-${environment}.plutus.test`));
   await site.startProxy(t, names);
 
-  const words = ['-p', 'ops=plutus-ops', '-p', 'environment=erin', '--approve', 'publish it'];
+  const words = ['-p', 'ops=plutus-ops', '-p', 'environment=erin', '--approve', 'approve the push'];
   const first = await killed(site, site.runbook('run', 'recipes/adhoc_environment.lua', ...words));
   assert.equal(first.code, 0, first.output);
   assert.match(first.output, /marlowe-run: "?https:\/\/marlowe-run-erin\.plutus\.test/);
@@ -69,7 +69,7 @@ test('an environment is merged, deployed and taken away, whatever kills the reci
 
   // core-1 knows none of the namespaces that were made without it, and brings the list to what was merged.
   await site.nomad('/v1/namespace/forgotten', { method: 'PUT', body: '{"Name": "forgotten"}' }).catch(() => {});
-  const yes = ['--approve', 'publish it', '--approve', 'deploy core-1'];
+  const yes = ['--approve', 'approve the push', '--approve', 'deploy core-1'];
   const second = await site.run('adhoc_environment', { environment: 'ada', core }, ...yes);
   assert.equal(second.code, 0, second.output);
   const asked = site.must([runbook, 'show', '@last', 'deploy core-1']);
@@ -81,7 +81,7 @@ test('an environment is merged, deployed and taken away, whatever kills the reci
   const system = site.must(['ssh', core, 'readlink', '/run/current-system']);
   assert.match(system, /\/store\/\w+-nixos-system-core-1-/);
 
-  const removed = await site.run('remove_environment', { environment: 'erin' }, '--approve', 'publish it');
+  const removed = await site.run('remove_environment', { environment: 'erin' }, '--approve', 'approve the push');
   assert.equal(removed.code, 0, removed.output);
   assert.ok(!(await site.nomad('/v1/namespaces')).some(({ Name }) => Name === 'erin'));
   assert.doesNotMatch(site.show('plutus-ops', 'deploy.cue'), /erin/);
@@ -127,7 +127,7 @@ test("the playground's login is in vault before the merge, and what nomad refuse
   site.must(['vault', 'secrets', 'enable', '-path=kv', '-version=2', 'kv']);
   const title = 'make the secret marlowe github';
   const answers = ['CLIENT_ID=id-of-erin', 'CLIENT_SECRET=correct-horse'].flatMap((one) => ['--answer', `${title}.GITHUB_${one}`]);
-  const { code, output } = await site.run('adhoc_environment', { environment: 'erin' }, '--approve', 'publish it', ...answers);
+  const { code, output } = await site.run('adhoc_environment', { environment: 'erin' }, '--approve', 'approve the push', ...answers);
   assert.notEqual(code, 0);
   assert.match(output, /the job is invalid: Vault ("default" )?not enabled/);
   assert.doesNotMatch(output, /correct-horse/);
@@ -138,7 +138,7 @@ test("the playground's login is in vault before the merge, and what nomad refuse
   site.push('plutus-ops', 'jobs/program.cue', (text) => text.replace('null', JSON.stringify(join(here, 'task.mjs'))));
   const parts = ['web-ghc', 'marlowe-playground', 'marlowe-website', 'marlowe-run'];
   await site.startProxy(t, parts.map((part) => `${part}-erin.plutus.test`));
-  const fixed = site.runbook('resume', '--rerun', 'check what was merged');
+  const fixed = site.runbook('resume', '--rerun', 'validate the merged jobs');
   assert.equal((await fixed.ended).code, 0, fixed.output);
   assert.deepEqual((await site.nomad('/v1/jobs?namespace=erin')).map(({ ID }) => ID).sort(), jobs);
 });
@@ -175,7 +175,7 @@ test('a resume notices a deleted job and a corrected job', async (t) => {
   };
   const resume = (...words) => site.runbook('resume', ...words).ended;
   assert.doesNotMatch(await exits(10, site.run('adhoc_environment', { environment: 'erin', variant: 'plutus' })), /shows +\{\}/);
-  await exits(0, resume('--approve', 'publish it', '--until', 'deploy'));
+  await exits(0, resume('--approve', 'approve the push', '--until', 'deploy'));
   site.must(['nomad', 'job', 'stop', '-purge', '-namespace=erin', 'web-ghc-server']);
   assert.match(await exits(11, resume()), /web-ghc-server.* was removed/);
   await exits(0, resume('--rerun', 'deploy/web-ghc-server'));

@@ -57,7 +57,7 @@ async function teachesOn(host, lost, before, after) {
   await kill(host.recipe('onboard'), before);
   await host.does('runbook resume', 10);
   const text = `/above ${height}/`;
-  const answer = ['runbook', 'resume', '--answer', `what shall your next block say.text=${text}`];
+  const answer = ['runbook', 'resume', '--answer', `choose the coinbase text.text=${text}`];
   if (!(await kill(host.start(answer), after))) await host.does(answer);
   const [last] = JSON.parse(await host.does('curl -sS http://127.0.0.1:8090/api/v1/lastblocks?n=1'));
   assert.equal(last.height, height + 3);
@@ -71,7 +71,7 @@ async function teaches(host) {
   const shown = /viewer\/block\/\?hash=(\w+)/.exec(waits)[1];
   const found = await host.does(`curl -sS http://127.0.0.1:8090/api/v1/block/${shown}/json`);
   assert.equal(JSON.parse(found).hash, shown);
-  const said = await host.does(['runbook', 'resume', '--answer', 'what shall your next block say.text=/ada/']);
+  const said = await host.does(['runbook', 'resume', '--answer', 'choose the coinbase text.text=/ada/']);
   assert.match(said, /Block \d+ contains "\/ada\//);
 }
 
@@ -173,7 +173,7 @@ test('a resume applies a corrected local.env after a failed start, without a que
 
 test('a container that compose did not connect to all its networks is created again', async (t) => {
   const host = await Host.begin(t);
-  await host.ends(host.start(['runbook', 'run', `${top}recipes/teranode/three_nodes.lua`, '--until', 'get the images']));
+  await host.ends(host.start(['runbook', 'run', `${top}recipes/teranode/three_nodes.lua`, '--until', 'pull the images']));
   // This is the state after compose is killed between creating a container and connecting it.
   await host.compose('three', 'create node1-blockchain');
   await host.does('docker network disconnect teranode-three_node1 teranode-three-node1-blockchain-1');

@@ -136,14 +136,14 @@ test('a resume notices a corrected file and a deleted release, and a removal nam
   const setLevel = (level) => writeFileSync(join(cluster.folder, 'teranode.yaml'), `settings: { logLevel: ${level} }\n`);
   cluster.kubectl(['create', 'namespace', 'miner1']);
   setLevel('INFO');
-  await run('environment', '-p', 'miners=1', '-p', 'services=blockchain', '--until', 'bring up the dependencies');
+  await run('environment', '-p', 'miners=1', '-p', 'services=blockchain', '--until', 'install dependencies');
 
   setLevel('DEBUG');
   assert.match(await runbook(11, 'resume'), /teranode\.yaml has changed/);
   setLevel('INFO');
   cluster.does('helm', ['uninstall', 'dependencies', '--namespace=miner1', '--wait']);
   assert.match(await runbook(11, 'resume'), /dependencies.* was removed/);
-  await runbook(0, 'resume', '--rerun', 'bring up the dependencies/miner1');
+  await runbook(0, 'resume', '--rerun', 'install dependencies/miner1');
   assert.equal(cluster.list('statefulsets', 'miner1').length, 2);
 
   const removed = await run('remove_miner', '-p', 'miner=miner1', '--approve', 'remove miner1');

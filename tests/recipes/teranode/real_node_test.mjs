@@ -107,7 +107,7 @@ test('single_node resumes with a corrected setting, runs onboard, and is removed
   const status = await waitUntil(() => host.runs('status'), { seconds: 600, every: 0.05, retryOn: Error });
   assert.match(status, /RUNNING, height 1\n( +\w+ +ready\n){10}/);
   await checkLogs(host, node);
-  const answers = ['--answer', 'what shall your next block say.text=Hello from my node', '--approve', 'go on with too little'];
+  const answers = ['--answer', 'choose the coinbase text.text=Hello from my node', '--approve', 'approve insufficient resources'];
   assert.match(await host.does(['runbook', 'run', `${top}recipes/teranode/onboard.lua`, ...answers]), /Block 3 contains "\/?Hello from my node\/?"/);
   await host.compose(node, 'kill postgres');
   await clean(host, node);
