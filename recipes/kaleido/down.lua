@@ -12,8 +12,6 @@ local p = recipe {
   lock = 'kaleido',
 }
 
-local NO_PROFILE = 85 -- exit status of minikube
-
 if p.profile == '' then -- as of a variable that is not set
   fail { 'the profile parameter is empty', hint = 'to list the profiles, run: minikube profile list', exit = 2 }
 end
@@ -32,8 +30,5 @@ step('run minikube delete', { timeout = '10m' }, function()
       ('the cluster %s still exists after minikube delete'):format(p.profile),
       hint = ('to see why, run: minikube delete --profile=%s --alsologtostderr; then runbook resume'):format(p.profile),
     }
-  elseif status.code ~= NO_PROFILE then
-    log(('warning: cannot confirm the deletion: minikube status exited with %d. To check it, run: minikube profile '
-      .. 'list'):format(status.code))
   end
 end)

@@ -66,10 +66,10 @@ local before = step('inspect the environment', { timeout = '10m' }, function()
 end)
 -- Not an error: an earlier run may have removed the entry, and left jobs or the namespace behind.
 if before.available then
-  local warning = ('deploy.cue has no environment %s; available: %s'):format(
+  local note = ('deploy.cue has no environment %s; available: %s'):format(
     p.environment, table.concat(before.available, ', '))
-  log(warning)
-  output { warning = warning }
+  log(note)
+  output { note = note }
 end
 
 local edit = step('edit the files', { timeout = '10m', on_replay = 'repeat' }, function()

@@ -13,6 +13,7 @@ local hints = require 'hints'
 local miner = require 'miner'
 local operator = require 'operator'
 local peers = require 'peers'
+local pending_restart = require 'pending_restart'
 local services = require 'services'
 local starting = require 'starting'
 local storage = require 'storage'
@@ -38,7 +39,7 @@ local p = recipe {
       help = "StorageClass for each miner's shared disk; must support ReadWriteMany (default: the cluster's default "
         .. 'StorageClass)',
     },
-    storage = param.string { default = '10Gi', help = 'size of the shared disk' },
+    storage = param.string { required = false, help = 'size of the shared disk of new miners (default: 10Gi)' },
   }),
   needs = { kubectl = '>=1.27', helm = '>=3.15' },
   lock = 'teranode/environment',
@@ -84,7 +85,7 @@ local function utxo_store_of(name)
   local store = existing_utxo_store(name) or p.utxo_store
   if p.utxo_store and p.utxo_store ~= store then
     local removal = hints.cluster_recipe(home, 'remove_miner -p miner=' .. name)
-    if not cluster_services.existing(home:in_namespace(name), name) then
+    if not cluster_services.find(home:in_namespace(name), name) then
       removal = 'finish it by running this recipe without utxo_store; then ' .. removal
     end
     fail {
@@ -100,8 +101,17 @@ local place = step('inspect the cluster', function()
   found.image = miner.image(home, names, p.image)
   found.config = configuration.resolve(p, { kind = 'kubernetes', network = 'regtest' })
   found.deployments = read_deployments()
-  for _, name in ipairs(p.utxo_store and names or {}) do
-    utxo_store_of(name)
+  for _, name in ipairs(names) do
+    local one = miner.of(home, name, 'regtest', found.config.services)
+    local existing = cluster_services.find(one.place, name)
+    if existing then
+      storage.reject_change(existing, p)
+      cluster_services.reject_dropped(one, existing, found.config.custom)
+    end
+    transactions.check_settings(one, found.config.settings)
+    if p.utxo_store then
+      utxo_store_of(name)
+    end
   end
   log 'note: this recipe creates volumes and pods, and has not been tested on a cloud cluster'
   return found
@@ -128,7 +138,11 @@ each('write the settings', miners, { key = 'name', on_replay = 'repeat' }, funct
   values.network, values.KAFKA_HOSTS = 'regtest', 'queue:9092'
   values.KAFKA_REPLICATION_FACTOR, values.KAFKA_PARTITIONS_HIGH = '1', '1' -- there is one broker
   definitions.add_settings(values, config.services, config.settings)
-  miner.configure(one, values)
+  -- A new miner connects to the running ones, so they need no restart to learn its address.
+  miner.configure(one, values, {
+    p2p_static_peers = not config.settings.p2p_static_peers,
+    p2p_bootstrap_peers = not config.settings.p2p_bootstrap_peers,
+  })
 end)
 each('install dependencies', names, { jobs = #names, timeout = '30m', on_replay = 'repeat' }, function(name)
   local store = utxo_store_of(name)
@@ -145,7 +159,7 @@ end)
 each('start', miners, { key = 'name', jobs = #miners, timeout = '2h', on_replay = 'repeat' }, function(one)
   miner.make(one, {
     image = place.image, is_small = true, secrets = { 'teranode' },
-    storage_class = place.shared, storage = p.storage,
+    storage_class = place.shared, storage = p.storage or '10Gi',
   })
   cluster_services.store(one, config.custom, true, p.patience)
   miner.bring_up(one, config.services, p.patience, true)
@@ -156,6 +170,7 @@ local is_unchanged = step('check for changes', function()
 end)
 starting.wait_for_blocks(miners, p.patience, is_unchanged)
 final_check.miners(miners, p.patience)
+pending_restart.check(miners)
 output {
   miners = table.concat(names, ', '),
   dashboard = 'kubectl --namespace miner1 port-forward service/asset 8090, then http://localhost:8090',

@@ -14,6 +14,7 @@ local looking = require 'looking'
 local miner = require 'miner'
 local node = require 'node'
 local operator = require 'operator'
+local pending_restart = require 'pending_restart'
 local reachable = require 'reachable'
 local services = require 'services'
 local snapshot = require 'snapshot'
@@ -62,7 +63,9 @@ local p = recipe {
       help = "StorageClass for the node's shared disk; must support ReadWriteMany (default: the cluster's default "
         .. 'StorageClass)',
     },
-    storage = param.string { default = '2400Gi', help = 'size of the shared disk; an archive needs several TB more' },
+    storage = param.string {
+      required = false, help = "size of a new node's shared disk; an archive needs several TB more (default: 2400Gi)",
+    },
   }),
   needs = { kubectl = '>=1.27', helm = '>=3.15' },
   lock = 'teranode/environment',
@@ -92,14 +95,39 @@ local function check_archive(existing)
   end
 end
 
+--- Returns the public addresses, or nil for a listen-only node. A public node keeps those that the parameters omit.
+local function public_addresses()
+  local url, address = p.public_url, p.public_address
+  local current = (home:in_namespace(name):get 'configmap/teranode-config' or {}).data or {}
+  if current.listen_mode == 'full' and current.p2p_advertise_addresses then
+    url, address = url or current.asset_httpPublicAddress, address or current.p2p_advertise_addresses
+  end
+  if url and address then
+    return { url = url, address = address }
+  elseif url or address then
+    fail {
+      'the public_url and public_address parameters take effect only together', exit = 2, final = true,
+      hint = 'to announce blocks, pass both; for a listen-only node, pass neither',
+    }
+  end
+end
+
 local found = step('inspect the cluster', function()
-  local existing = cluster_services.existing(home:in_namespace(name), name)
+  local object = cluster_services.find(home:in_namespace(name), name)
+  local existing = object and cluster_services.enabled(object)
   check_archive(existing)
+  public_addresses()
+  local config = configuration.resolve(p, { kind = 'kubernetes', network = p.network, existing = existing })
+  local one = miner.of(home, name, p.network, config.services)
+  if object then
+    storage.reject_change(object, p)
+    cluster_services.reject_dropped(one, object, config.custom)
+  end
+  transactions.check_settings(one, p.settings, config.settings)
   log 'note: this recipe creates volumes and pods, and has not been tested with the peers of a public network'
   return {
-    class = storage.classes(home, p.storage_class).shared,
-    image = miner.image(home, { name }, p.image),
-    config = configuration.resolve(p, { kind = 'kubernetes', network = p.network, existing = existing }),
+    class = storage.classes(home, p.storage_class).shared, image = miner.image(home, { name }, p.image),
+    config = config,
   }
 end)
 local config = found.config
@@ -127,24 +155,6 @@ local id = step('create secrets', { on_replay = 'repeat' }, function()
   return cluster.secrets(one.place, name)
 end)
 
---- Returns the public addresses, or nil for a listen-only node. A public node keeps those that the parameters omit.
-local function public_addresses()
-  local url, address = p.public_url, p.public_address
-  local current = (one.place:get 'configmap/teranode-config' or {}).data or {}
-  if not (url and address) and current.listen_mode == 'full' and current.p2p_advertise_addresses then
-    url, address = url or current.asset_httpPublicAddress, address or current.p2p_advertise_addresses
-    if not (p.settings.listen_mode or config.settings.listen_mode) then
-      log(('%s stays public, at %s. To make it listen-only, pass -p settings=%s')
-        :format(name, address, [['{"listen_mode": "listen_only"}']]))
-    end
-  end
-  if url and address then
-    return { url = url, address = address }
-  elseif url or address then
-    log 'warning: public_url and public_address take effect only together. To announce blocks, pass both'
-  end
-end
-
 local function node_settings(public)
   local values = { network = p.network, p2p_peer_id = id, KAFKA_HOSTS = p.queue }
   if public then
@@ -163,7 +173,8 @@ local is_public = step('write the settings', { on_replay = 'repeat' }, function(
   return values.listen_mode == 'full'
 end)
 local made = {
-  image = found.image, storage_class = found.class, storage = p.storage, secrets = { 'teranode', 'teranode-given' },
+  image = found.image, storage_class = found.class, storage = p.storage or '2400Gi',
+  secrets = { 'teranode', 'teranode-given' },
 }
 if p.seed then
   snapshot.plant(one, made, p.seed)
@@ -197,3 +208,4 @@ else
   }
 end
 final_check.miners({ one }, p.patience)
+pending_restart.check { one }

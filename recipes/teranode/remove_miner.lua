@@ -40,12 +40,13 @@ local lost = step('list volumes to delete', function()
 end)
 local is_agreed, problem = pcall(gate, 'remove ' .. one.name, {
   text = ([[
-This permanently deletes the miner %s on %s, with its wallet key and these volumes: %s.
+This permanently deletes the miner %s on %s, with its wallet key and %s.
 To back up the key, first run `kubectl --namespace %s get secret teranode --output yaml`
 
 To stop the miner and keep its data, deny this request and run
 `kubectl --namespace %s patch %s --type merge --patch '{"spec": {"enabled": false}}'`]]):format(one.name, one.network,
-    lost.disks, one.name, one.name, name),
+    lost.is_ours and 'these volumes: ' .. lost.disks or 'its shared disk. The namespace and its other volumes stay',
+    one.name, one.name, name),
 })
 if not is_agreed then
   fail { 'nothing was removed: ' .. problem.message, final = true }

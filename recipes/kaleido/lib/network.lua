@@ -67,7 +67,7 @@ function network.nodes(folder, count, range, is_there)
     if not is_written and #missing > 0 then
       error(problem, 0)
     elseif not is_written then -- existing keys may be in a read-only directory
-      log(('warning: git may not ignore the keys in %s: %s'):format(folder, problem.message))
+      log(('note: cannot add the existing keys to %s/.gitignore: %s'):format(folder, problem.message))
     end
   end)
   each('generate keys', missing, function(file)

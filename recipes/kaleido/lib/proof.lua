@@ -106,7 +106,7 @@ local function newest_block(urls, names)
 end
 
 --- Returns the newest block. If there is none, the first node sends one empty transaction, unless the web application
---- has sent one meanwhile.
+--- or an earlier run has sent one that is still pending.
 --- @param urls table<string, string>
 --- @param names string[]
 --- @return { number: string, hash: string }
@@ -117,7 +117,7 @@ local function find_or_create_block(urls, names)
   end
   local own = step('find an account', function()
     local account = ask(url, 'eth_accounts')[1]
-    return { account = account, sent = sent_by(account, 'pending'), block = newest_block(urls, names) }
+    return { account = account, sent = sent_by(account, 'latest'), block = newest_block(urls, names) }
   end)
   if own.block then
     return own.block

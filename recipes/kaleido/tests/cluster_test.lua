@@ -172,6 +172,19 @@ test('a transaction that the web application sends in between is as good', funct
   test.equal(nodes.state().sent, 1)
 end)
 
+test("an earlier run's pending transaction is not sent again", function()
+  local options, _, nodes = world()
+  local ask = nodes['jsonrpc.call']
+  nodes['jsonrpc.call'] = function(call)
+    if call.method == 'eth_getTransactionCount' and (call.params[2] == 'pending' or call.step ~= 'find an account') then
+      return '0x1'
+    end
+    assert(call.method ~= 'eth_sendTransaction', 'a second transaction')
+    return ask(call)
+  end
+  test.equal(test.run('../cluster.lua', options).status, 'ok')
+end)
+
 test('an image that cannot be had is named', function()
   local run = test.run('../cluster.lua', (world(4, { 'quorumengineering/quorum:21.4.2' })))
   assert(run.error.message:find('quorumengineering/quorum:21.4.2', 1, true), run.error.message)

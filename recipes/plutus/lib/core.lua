@@ -1,7 +1,5 @@
 -- Namespaces of nomad, and core-1, whose configuration lists them: it makes those in the list, and deletes all others.
 
-local _, handles = ...
-
 local branches = require 'branches'
 local checkout = require 'checkout'
 local environments = require 'environments'
@@ -129,16 +127,18 @@ function core.deploy(p, cluster, branch, is_needed, what)
     local switched = host:run {
       next_one.path .. '/bin/switch-to-configuration', 'switch', idempotent = true, check = false,
     }
-    -- A unit that fails makes it end with an error, although the system is the new one.
     if system_of(host) ~= next_one.path then
       fail {
         'core-1 is still running its old system: ' .. switched.stderr:sub(-1000),
         hint = 'fix the problem on core-1; then runbook resume',
       }
     elseif switched.code ~= 0 then
-      handles.warn('incomplete switch', ('core-1 runs the new system, but the switch exited with status %d. Later runs '
-        .. 'do not repeat it. On core-1, check `systemctl --failed`, then run: %s/bin/switch-to-configuration switch')
-        :format(switched.code, next_one.path))
+      fail {
+        ('core-1 runs the new system, but the switch exited with status %d: %s'):format(switched.code,
+          switched.stderr:sub(-1000)),
+        hint = 'on core-1, check `systemctl --failed`, and fix the problem; then repeat the switch with: runbook '
+          .. 'resume. A new run would not repeat it',
+      }
     end
   end)
 end

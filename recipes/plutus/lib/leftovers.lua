@@ -1,5 +1,5 @@
--- Warns about jobs and secrets that plutus-ops no longer defines. It removes nothing, and a failed read is only a
--- warning. Call these functions outside steps.
+-- Lists jobs and secrets that plutus-ops no longer defines. It removes nothing, and a failed read does not fail the
+-- run. Call these functions outside steps.
 
 local process = require 'process'
 local secrets = require 'secrets'
@@ -7,14 +7,14 @@ local vault = require 'vault'
 
 local leftovers = {}
 
---- Logs the warnings that `find` returns, or `fallback` with its error.
+--- Logs the notes that `find` returns, or `fallback` with its error.
 local function report(fallback, find)
-  local warnings = setup(function()
+  local notes = setup(function()
     local is_read, result = pcall(find)
     return is_read and result or { ('%s (%s)'):format(fallback, result.message or result) }
   end)
-  for _, warning in ipairs(warnings) do
-    log('warning: ' .. warning)
+  for _, note in ipairs(notes) do
+    log('note: ' .. note)
   end
 end
 
@@ -36,59 +36,59 @@ local function is_environment_job(job)
   return job.Namespace ~= 'default' and (job.ParentID or '') == ''
 end
 
---- Warns about running jobs that the checkout does not define.
+--- Lists running jobs that the checkout does not define.
 --- @param cluster nomad.Cluster
 --- @param namespace string or '*' for all, including those of removed environments
 --- @param rendered table<string, table> all jobs of that namespace
 function leftovers.report_jobs(cluster, namespace, rendered)
   report('cannot check for jobs that were removed from plutus-ops', function()
-    local warnings = {}
+    local notes = {}
     local listed = cluster:run { method = 'GET', path = '/v1/jobs', query = { namespace = namespace } }
     for _, job in ipairs(listed.value) do
       if is_environment_job(job) and job.Status ~= 'dead' and not job.Stop and not is_defined(job, rendered) then
-        table.insert(warnings, ('the job %s of %s is not in this checkout, but keeps running. To stop it, run: nomad '
+        table.insert(notes, ('the job %s of %s is not in this checkout, but keeps running. To stop it, run: nomad '
           .. 'job stop -namespace=%s %s'):format(job.ID, job.Namespace, job.Namespace, quoted(job.ID)))
       end
     end
-    return warnings
+    return notes
   end)
 end
 
-local function add_secret_warnings(warnings, directory, p)
+local function add_secret_notes(notes, directory, p)
   local login = { address = p.vault, token = p.vault_token }
   for _, name in ipairs(vault.list(directory, login)) do
     local path = directory .. name
     if name:find '/$' then
-      add_secret_warnings(warnings, path, p)
+      add_secret_notes(notes, path, p)
     elseif vault.get(path, login) then -- Vault also lists deleted secrets
-      table.insert(warnings, ('the secret %s stays in Vault. If no other environment reads it, run: vault kv delete %s')
+      table.insert(notes, ('the secret %s stays in Vault. If no other environment reads it, run: vault kv delete %s')
         :format(path, quoted(path)))
     end
   end
-  return warnings
+  return notes
 end
 
---- Warns about the secrets of an environment that deploy.cue no longer has, so that its jobs are unknown.
+--- Lists the secrets of an environment that deploy.cue no longer has, so that its jobs are unknown.
 --- @param p table parameters environment, vault, vault_token
 function leftovers.report_unknown_secrets(p)
   local directory = ('kv/nomad-cluster/%s/'):format(p.environment)
   local advice = ('secrets of %s may remain in Vault. To list them, run: vault kv list %s')
     :format(p.environment, directory)
   if not p.vault then
-    return log('warning: VAULT_ADDR is not set, so ' .. advice)
+    return log('note: VAULT_ADDR is not set, so ' .. advice)
   end
   report(advice, function()
-    return add_secret_warnings({}, directory, p)
+    return add_secret_notes({}, directory, p)
   end)
 end
 
---- Warns about the secrets that a run without Vault's address cannot offer to delete.
+--- Lists the secrets that a run without Vault's address cannot offer to delete.
 --- @param rendered table<string, table> the removed jobs
 --- @param others table<string, any> the paths that other jobs read
 function leftovers.report_unreachable_secrets(rendered, others)
   for path in pairs(secrets.of(rendered)) do
     if not others[path] then
-      log(('warning: VAULT_ADDR is not set, so the secret %s stays in Vault. To delete it, set that variable and run: '
+      log(('note: VAULT_ADDR is not set, so the secret %s stays in Vault. To delete it, set that variable and run: '
         .. 'vault kv delete %s'):format(path, quoted(path)))
     end
   end

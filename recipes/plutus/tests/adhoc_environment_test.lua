@@ -220,7 +220,7 @@ end)
 
 --- Has the recipe deploy core-1, which runs `system`.
 local function with_core(options)
-  local core = { system = '/store/old' }
+  local core = { system = '/store/old', status = 4 }
   options.params.core = 'root@core-1'
   options.calls['nix.build'] = '/store/new'
   options.calls['ssh.run'] = function(call)
@@ -231,7 +231,7 @@ local function with_core(options)
     elseif words[2] == 'dry-activate' then
       return { stdout = 'would restart nomad.service', code = 4 }
     elseif words[2] == 'switch' then
-      return { code = 4 }
+      return { code = core.status }
     end
     test.equal(words[1], 'nix-env')
     return {}
@@ -251,9 +251,10 @@ test('core-1 is deployed when somebody has seen what that restarts and deletes',
     assert(not line:find '^nix ' or line:find('nix-command flakes copy', 1, true), line)
   end
   run = run:resume { answers = { ['deploy core-1'] = true } }
-  -- Although the switch ended with 4, for a unit that failed.
-  test.equal({ run.status, core.system }, { 'ok', '/store/new' })
-  assert(table.concat(run.log):find 'warning: core%-1 runs the new system, but')
+  test.equal({ run.status, run.error.path, core.system }, { 'failed', 'switch core-1', '/store/new' })
+  test.equal(run:resume().status, 'failed')
+  core.status = 0
+  test.equal(run:resume().status, 'ok')
 end)
 
 test('what somebody else has brought to core-1 before the answer is not taken back', function()

@@ -94,8 +94,8 @@ test('a mistyped name removes nothing, and the run lists the environments', func
   local options, _, nomad = world()
   options.params.environment = 'pioners'
   local run = test.run('../remove_environment.lua', options)
-  local warning = 'deploy.cue has no environment pioners; available: production, staging, pioneers'
-  test.equal({ run.exit, run.outputs, run.log }, { 0, { warning = warning }, { warning } })
+  local note = 'deploy.cue has no environment pioners; available: production, staging, pioneers'
+  test.equal({ run.exit, run.outputs, run.log }, { 0, { note = note }, { note } })
   test.equal(nomad.state().running, { pioneers = { play = true } })
 end)
 

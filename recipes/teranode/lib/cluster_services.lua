@@ -37,16 +37,12 @@ function cluster_services.enabled(object)
   return names
 end
 
---- Returns the services of a miner, or nil if the miner does not exist.
+--- Returns a miner's Cluster, or nil if the miner does not exist.
 --- @param place kubectl.Cluster the miner's namespace
 --- @param name string
---- @return string[]?
-function cluster_services.existing(place, name)
-  if not place:get 'crd/clusters.teranode.bsvblockchain.org' then
-    return nil
-  end
-  local object = place:get(cluster.KIND .. '/' .. name)
-  return object and cluster_services.enabled(object)
+--- @return table?
+function cluster_services.find(place, name)
+  return place:get 'crd/clusters.teranode.bsvblockchain.org' and place:get(cluster.KIND .. '/' .. name)
 end
 
 --- Returns the changes to a service's deploymentOverrides. The table is empty if nothing changes.
@@ -65,25 +61,28 @@ local function deployment_changes(object, service, previous, is_small)
   return changes
 end
 
---- Returns the definitions to store: those of the overrides file, and of the added services that it no longer lists.
-local function definitions_to_store(one, object, custom)
-  local stored = data.array(definitions.storable(custom))
+--- Ends the run if a miner still runs an added service that the overrides file no longer lists.
+--- @param one teranode.Miner
+--- @param object table its Cluster
+--- @param custom teranode.Service[] the definitions of the overrides file
+function cluster_services.reject_dropped(one, object, custom)
   for _, service in ipairs(cluster_services.custom(object)) do
     local is_dropped = not definitions.named(services.all, service.name) and not definitions.named(custom, service.name)
     if is_dropped and object.spec[service.kubernetes.spec].enabled then
-      stored[#stored + 1] = service
-      log(('%s is not in the overrides file, but keeps running. To stop it, run: %s'):format(service.name,
-        cluster_services.disable_command(one, { service })))
-      if service.name == 'validator' then
-        log 'warning: after you stop validator, the miner loses transactions until you run this recipe again'
-      end
+      local next_run = service.name == 'validator' and ' at once, because the miner loses transactions until then' or ''
+      fail {
+        ('%s runs %s, which is not in the overrides file, and this recipe does not stop services'):format(one.name,
+          service.name),
+        hint = ('add it to the file, or stop it with: %s; then run this recipe again%s'):format(
+          cluster_services.disable_command(one, { service }), next_run),
+        exit = 2, final = true,
+      }
     end
   end
-  return stored
 end
 
 --- Stores definitions in a miner's Cluster, and gives each service its own settings. The operator restarts the pods
---- whose settings change. An added service that the file does not list any more keeps running.
+--- whose settings change.
 --- @param one teranode.Miner
 --- @param custom teranode.Service[] the definitions of the overrides file
 --- @param is_small? boolean as in teranode.ClusterOptions
@@ -91,7 +90,7 @@ end
 function cluster_services.store(one, custom, is_small, patience)
   local name = cluster.KIND .. '/' .. one.name
   local object = assert(one.place:get(name))
-  local previous, stored = cluster_services.custom(object), definitions_to_store(one, object, custom)
+  local previous, stored = cluster_services.custom(object), data.array(definitions.storable(custom))
   if #stored == 0 and not (object.metadata.annotations or {})[ANNOTATION] then
     return
   end

@@ -16,7 +16,7 @@ local DEFAULT_FILE = 'teranode.yaml'
 local ARCHIVE = { blockpersister = true, utxopersister = true }
 configuration.ARCHIVE = ARCHIVE
 
-local UTXOPERSISTER_WARNING = 'warning: this node runs utxopersister. In Teranode versions from before June 2026, that '
+local UTXOPERSISTER_NOTE = 'note: this node runs utxopersister. In Teranode versions from before June 2026, that '
   .. 'service exits with "unknown magic" at its second UTXO set, and at every start after that'
 
 --- @class teranode.Configuration
@@ -74,7 +74,8 @@ local function find_file(p)
   elseif not p.overrides then
     for _, name in ipairs(fs.list '.') do
       if name:lower():find '^teranode%.ya?ml$' then
-        log(('warning: ignoring %s; rename it to %s, or pass -p overrides=%s'):format(name, DEFAULT_FILE, name))
+        reject(('%s would be ignored, because the overrides file must be named %s'):format(name, DEFAULT_FILE),
+          ('rename it, or pass -p overrides=%s'):format(name))
       end
     end
   end
@@ -124,7 +125,7 @@ local function check_shared_process(file, list)
 end
 
 --- Returns the archive services to keep when the `archive` parameter is not set, as a set.
---- utxopersister is not a default, because many versions of it crash; see UTXOPERSISTER_WARNING.
+--- utxopersister is not a default, because many versions of it crash; see UTXOPERSISTER_NOTE.
 local function default_archive(list, deployment, custom)
   local kept = {}
   if deployment.network == 'regtest' then
@@ -175,7 +176,7 @@ function configuration.resolve(p, deployment)
     list = select_archive(list, p.archive, deployment, custom.services)
   end
   if definitions.named(list, 'utxopersister') then
-    log(UTXOPERSISTER_WARNING)
+    log(UTXOPERSISTER_NOTE)
   end
   if deployment.kind == 'kubernetes' then
     check_operator_support(file, custom.services)

@@ -1,8 +1,6 @@
 -- The last step of the recipes that start or upgrade nodes. A resume keeps the earlier health checks, so without this
 -- step it would miss a service that has stopped since.
 
-local _, handles = ...
-
 local node = require 'node'
 
 local final_check = {}
@@ -31,7 +29,7 @@ local function unready_service(one)
 end
 
 --- After --reuse, or if the program was replaced, a resume restarts only the processes of unfinished steps.
-local function warn_of_old_settings(one)
+local function reject_old_settings(one)
   local way, names = require('ways')[one.way], {}
   for name, state in pairs(way.look(one)) do
     if state.runs and not way.runs(one, name) then
@@ -40,19 +38,22 @@ local function warn_of_old_settings(one)
   end
   if names[1] then
     table.sort(names)
-    handles.warn('settings of ' .. one.name, ('the settings or the program of %s have changed since the start of %s. '
-      .. 'To apply the change, run this recipe again'):format(one.name, table.concat(names, ', ')))
+    fail {
+      ('the settings or the program of %s have changed since the start of %s'):format(one.name,
+        table.concat(names, ', ')),
+      hint = 'to apply the change, run this recipe again', exit = 12, final = true,
+    }
   end
 end
 
---- Checks that every service of local nodes is still ready.
+--- Checks that every service of local nodes has the current settings, and is still ready.
 --- @param nodes teranode.Node[]
 --- @param patience string
 function final_check.nodes(nodes, patience)
   step('verify the nodes', function()
     for _, one in ipairs(nodes) do
       if one.way ~= 'containers' then
-        warn_of_old_settings(one)
+        reject_old_settings(one)
       end
     end
     check(nodes, patience, unready_service)

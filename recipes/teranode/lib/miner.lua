@@ -4,6 +4,7 @@
 local cluster = require 'cluster'
 local cluster_services = require 'cluster_services'
 local data = require 'data'
+local crypto = require 'crypto'
 local definitions = require 'definitions'
 local hints = require 'hints'
 local json = require 'json'
@@ -213,26 +214,33 @@ end
 --- @param one teranode.Miner
 --- @param name string 'configmap/teranode-config'
 --- @param write fun()
-function miner.write_settings(one, name, write)
-  local function resource_version()
+--- @param version_of? fun(object: table): string default: its resourceVersion
+function miner.write_settings(one, name, write, version_of)
+  local function read_version()
     local object = one.place:get(name)
-    return object and object.metadata.resourceVersion
+    return object and (version_of and version_of(object) or object.metadata.resourceVersion)
   end
-  local before = step('read the resource version', resource_version)
+  local before = step('read the current version', read_version)
   write()
-  if before and before ~= resource_version() then
+  if before and before ~= read_version() then
     pending_restart.record(one)
   end
 end
 
---- Writes the ConfigMap of a miner, for the body of a step.
+--- Writes the ConfigMap of a miner. Call it inside a step.
 --- @param one teranode.Miner
---- @param values table<string, string> over those that every miner has
-function miner.configure(one, values)
+--- @param values table<string, string> these take precedence over the settings that every miner has
+--- @param exempt? table<string, boolean> the settings whose change needs no restart
+function miner.configure(one, values, exempt)
   miner.write_settings(one, 'configmap/teranode-config', function()
     one.place:apply { objects = { cluster.config(one.name, values) }, server_side = true, force_conflicts = true }
+  end, function(object)
+    local compared = {}
+    for key, value in pairs(object.data) do
+      compared[key] = not (exempt or {})[key] and value or nil
+    end
+    return crypto.sha256(json.encode(compared))
   end)
-  pending_restart.report(one)
 end
 
 --- Returns why a deployment is not yet what the Cluster asks for; nil if it is.

@@ -25,4 +25,21 @@ function storage.classes(home, given)
   return { shared = shared, own = default or shared }
 end
 
+--- Ends the run if a parameter asks for another shared disk than the one that a miner already has.
+--- @param object table the miner's Cluster
+--- @param p { storage: string?, storage_class: string? }
+function storage.reject_change(object, p)
+  local disk = object.spec.sharedStorage
+  for name, current in pairs { storage = disk.storageResources.requests.storage, storage_class = disk.storageClass } do
+    if p[name] and p[name] ~= current then
+      fail {
+        ('%s was created with %s=%s, and this recipe cannot change its disk'):format(object.metadata.name, name,
+          current),
+        hint = ('omit the %s parameter, or first remove the miner with the remove_miner recipe'):format(name),
+        exit = 2, final = true,
+      }
+    end
+  end
+end
+
 return storage

@@ -1,7 +1,5 @@
 -- Checks for the recipes that stop or remove nodes. They change nothing. Call these functions inside a step.
 
-local _, handles = ...
-
 local hints = require 'hints'
 local process = require 'process'
 
@@ -59,7 +57,7 @@ function teardown.check_same_miner(one, approved, current)
   end
 end
 
---- Warns of the volumes in a namespace that stays. Helm keeps those of StatefulSets, and others may not be the miner's.
+--- Lists the volumes in a namespace that stays. Helm keeps those of StatefulSets, and others may not be the miner's.
 --- @param one teranode.Miner
 --- @param claims table[] its PersistentVolumeClaims
 function teardown.report_volumes(one, claims)
@@ -70,7 +68,7 @@ function teardown.report_volumes(one, claims)
     end
   end
   if names[1] then
-    handles.warn('remaining volumes', ('the namespace %s still has volumes. If only the miner used them, run: %s')
+    log(('the namespace %s still has volumes. If only the miner used them, run: %s')
       :format(one.name, hints.kubectl(one, 'delete pvc ' .. table.concat(names, ' '))))
   end
 end

@@ -13,7 +13,7 @@ local TOPIC = 'kafka_validatortxsConfig'
 local CONFIG_MAP = 'configmap/teranode-config'
 
 -- Does not print the value, which may contain credentials.
-local DESCRIBE_TOPIC = ('case ${%s-unset} in unset) echo unset ;; "") echo empty ;; *) echo set ;; esac'):format(TOPIC)
+local DESCRIBE_TOPIC = ('case ${%s-default} in "") echo empty ;; *) echo set ;; esac'):format(TOPIC)
 
 local function has_validator(one)
   return definitions.named(one.list, 'validator') ~= nil
@@ -32,12 +32,30 @@ function transactions.configure(one)
   end
 end
 
+local function reject_topic(name)
+  fail {
+    ('%s sets %s, but has no validator service to read that topic, so it would lose transactions'):format(name, TOPIC),
+    hint = 'remove the setting, or add the validator service in teranode.yaml; then run environment or mainnet again',
+    exit = 2, final = true,
+  }
+end
+
+--- Ends the run if the user's settings send transactions to a topic that none of the services reads.
+--- @param one teranode.Miner
+--- @param settings table<string, any> node-wide
+--- @param defaults? table<string, string> those that `settings` override
+function transactions.check_settings(one, settings, defaults)
+  if (settings[TOPIC] or (defaults or {})[TOPIC] or '') ~= '' and not definitions.named(one.list, 'validator') then
+    reject_topic(one.name)
+  end
+end
+
 local function is_running(pod)
   local container = (pod.status.containerStatuses or {})[1]
   return container and container.state.running and not pod.metadata.deletionTimestamp
 end
 
---- Returns the running propagation pods in which the setting is `state`: 'unset' or 'empty'.
+--- Returns the running propagation pods in which the setting is `state`: 'set', also by default, or 'empty'.
 local function find_pods(one, state, patience)
   return wait_until('inspect the propagation pods', { timeout = patience, every = '2s' }, function()
     local names = data.array {}
@@ -54,9 +72,9 @@ end
 local function bypass_topic(one, patience)
   transactions.configure(one)
   if read_topic(one) ~= '' then
-    return log(('warning: %s sets %s, but has no validator service to read that topic'):format(one.name, TOPIC))
+    reject_topic(one.name)
   end
-  for _, name in ipairs(find_pods(one, 'unset', patience)) do
+  for _, name in ipairs(find_pods(one, 'set', patience)) do
     log(('restarting %s with an empty %s, because %s has no validator service'):format(name, TOPIC, one.name))
     one.place:delete('pod/' .. name)
     one.place:rollout_status { 'deployment/propagation', timeout = patience }

@@ -158,20 +158,21 @@ local function compare_chains(miners, all, patience, errors)
   end)
 end
 
---- Warns unless a miner on a public network keeps up with its peers. compare_chains cannot show that, because it
---- compares only blocks that the miner already has. The cause may be outside the miner, so nothing is rolled back.
-local function check_sync(one, patience)
-  local first, at
-  local times = { timeout = patience, every = '10s' }
-  local syncs, problem = pcall(node.wait_for, { one }, one.name .. ' syncs with its peers', times, function()
-    local blocks = node.height(one).blocks
-    first, at = first or blocks, at or now()
-    local count, best = node.peers(one, at)
-    return blocks > first or count > 0 and blocks >= best,
-      count == 0 and 'it has no peers' or ('it is at height %d of %d'):format(blocks, best)
-  end)
-  if not syncs then
-    log(('warning: %s. For details, run: %s'):format(problem.message, hints.blockchain_log(one)))
+--- Stops the run unless the miners of public networks keep up with their peers. compare_chains cannot show that,
+--- because it compares only blocks that a miner already has. The cause may be elsewhere, so nothing is rolled back.
+local function check_sync(miners, patience)
+  for _, one in ipairs(miners) do
+    local first, at
+    if one.network ~= 'regtest' and not one.is_stopped then
+      node.wait_for({ one }, one.name .. ' syncs with its peers', { timeout = patience, every = '10s' }, function()
+        local blocks = node.height(one).blocks
+        first, at = first or blocks, at or now()
+        local count, best = node.peers(one, at)
+        local problem = count == 0 and 'it has no peers' or ('it is at height %d of %d'):format(blocks, best)
+        return blocks > first or count > 0 and blocks >= best,
+          ('%s. To roll back, first cancel this run. For details, run: %s'):format(problem, hints.blockchain_log(one))
+      end)
+    end
   end
 end
 
@@ -293,14 +294,13 @@ function upgrading.run(all, chosen, image_of, p, undone)
       end
       fail { ('%s: %s'):format(outcome, problem.message), final = true }
     end
-    for _, one in ipairs(batch) do
-      if one.network ~= 'regtest' and not one.is_stopped then
-        check_sync(one, p.patience)
-      end
+    if not undone then
+      check_sync(batch, p.patience)
     end
   end
   if undone then
     finish_rollouts(unchanged, p.patience)
+    check_sync(chosen, p.patience)
   end
   transactions.check(chosen, p.patience)
   final_check.miners(chosen, p.patience, image_of)

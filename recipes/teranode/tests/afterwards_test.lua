@@ -170,13 +170,19 @@ test('an upgraded miner whose health page returns an HTTP error is not healthy',
   assert(run.error.message:find('blockchain: an HTTP error status', 1, true), run.error.message)
 end)
 
-test('an upgraded production node causes a warning only if it stays behind its peers', function()
-  for goal, warns in pairs { [100] = false, [105] = true } do
+test('an upgraded production node fails the run, without a rollback, while it stays behind its peers', function()
+  for goal, status in pairs { [100] = 'ok', [105] = 'failed' } do
     local played = miners.cluster {
       miners = { 'production' }, network = { production = 'mainnet' }, world = { blocks = 100, goal = goal },
     }
     local params = { image = NEW, miners = { 'production' }, patience = '30s' }
     local run = test.run('../upgrade.lua', { calls = played.calls, params = params })
-    test.equal({ run.status, table.concat(run.log):find 'warning: .*at height 100 of' ~= nil }, { 'ok', warns })
+    local container = played.objects()['production/deployment.apps/rpc'].spec.template.spec.containers[1]
+    test.equal({ run.status, container.image }, { status, NEW })
+    if status == 'failed' then
+      assert(run.error.message:find 'at height 100 of', run.error.message)
+      played.world.goal = 100
+      test.equal(run:resume().status, 'ok')
+    end
   end
 end)

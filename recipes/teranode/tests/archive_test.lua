@@ -32,13 +32,13 @@ test('a public node archives blocks only on request, and keeps that choice', fun
   end
 end)
 
-test('a private node runs utxopersister only on request, with a warning, and keeps it', function()
+test('a private node runs utxopersister only on request, with a note, and keeps it', function()
   local function runs_it(run)
-    local has_warned = table.concat(run.log):find 'unknown magic' ~= nil
+    local has_note = table.concat(run.log):find 'unknown magic' ~= nil
     local script = fs.read(run.folder .. '/teranode/regtest/start/teranode')
     test.equal({ run.status, script:match 'blockpersister', script:find 'utxopersister' ~= nil },
-      { 'ok', 'blockpersister', has_warned })
-    return has_warned
+      { 'ok', 'blockpersister', has_note })
+    return has_note
   end
   local run = test.run('../binary.lua', options(machine()))
   test.equal(runs_it(run), false)

@@ -253,10 +253,13 @@ test('a health page is ready only with HTTP status 200 and a body that reports i
   end
 end)
 
-test('an overrides file with a similar name gets a warning', function()
+test('an overrides file with a similar name is rejected', function()
   local given = options(machine())
   given.files['Teranode.yml'] = 'settings: { logLevel: DEBUG }'
-  assert(test.run('../binary.lua', given).log[1]:find('warning: ignoring Teranode.yml', 1, true))
+  local run = test.run('../binary.lua', given)
+  test.equal({ run.exit, run.error.hint }, { 2, 'rename it, or pass -p overrides=Teranode.yml' })
+  given.params.overrides = 'Teranode.yml'
+  test.equal(test.run('../binary.lua', given).status, 'ok')
 end)
 
 test('an overrides file adds a service and settings, and status finds the service without the file', function()

@@ -20,14 +20,17 @@ test('three miners come up, and share a block', function()
 end)
 
 test('a miner more leaves the others as they are, through crashes', function()
-  local played = miners.cluster { miners = { 'miner1', 'elsewhere' } }
+  local played = miners.cluster { miners = { 'elsewhere' } }
+  local function deploy(count)
+    return test.run('../environment.lua', {
+      calls = played.calls, params = { miners = count, services = miners.FEW },
+      -- Random keys are generated again if the run is killed before it has stored them.
+      may_differ = { 'world.1.miner1/secret/teranode.data', 'world.1.miner2/secret/teranode.data' },
+    })
+  end
+  deploy(1)
   local before = played.objects()
-  local run = test.run('../environment.lua', {
-    calls = played.calls, params = { miners = 2, services = miners.FEW },
-    -- Random keys are generated again if the run is killed before it has stored them.
-    may_differ = { 'world.1.miner1/secret/teranode.data', 'world.1.miner2/secret/teranode.data' },
-  })
-  test.equal(run.status, 'ok')
+  test.equal(deploy(2).status, 'ok')
   test.equal(deployments(played, 'miner2'), #miners.FEW)
   for name, object in pairs(played.objects()) do
     if name:find '^miner1/deployment' then
@@ -89,7 +92,7 @@ test('an added service is deployed with its settings, and scale, restart and upg
   test.equal(validator()[3], { { name = 'validator_kafkaWorkers', value = '4' } })
 
   fs.write(run.folder .. '/teranode.yaml', 'services: { validator: { settings: { logLevel: WARN } } }')
-  test.equal(test.run('../environment.lua', { after = run, params = params }).status, 'ok')
+  test.equal(test.run('../environment.lua', { after = run, params = params }).exit, 12) -- logLevel has changed
   fs.remove(run.folder .. '/teranode.yaml')
   test.equal(test.run('../scale.lua', { after = run, params = { service = 'validator', pods = 2 } }).status, 'ok')
   local restarted = test.run('../restart.lua', { after = run, params = { miner = 'miner1', service = 'validator' } })
@@ -179,15 +182,14 @@ test('remove_miner repeats a failed upgrade of the operator', function()
   test.equal({ run:resume().status, played.releases[OPERATOR].status }, { 'ok', 'deployed' })
 end)
 
-test('a resume still reports that new settings need a restart', function()
+test('a resume still knows that new settings need a restart', function()
   local played, run, params = installed(1)
   fail_once(played.calls[1], 'kubectl.apply')
   run = test.run('../environment.lua', {
     after = run, params = params, files = { ['teranode.yaml'] = 'settings: { logLevel: DEBUG }' },
   })
   test.equal(run.steps['write the settings/miner1'].state, 'failed')
-  local logged = table.concat(run:resume().log, '\n')
-  assert(logged:find('miner1 has new settings', 1, true), logged)
+  test.equal(run:resume().error.path, 'check for pending restarts')
 end)
 
 test('a miner announces its own address, and never has an empty list of bootstrap peers', function()
@@ -208,16 +210,25 @@ test('a rerun generates a block only if it changes a deployment', function()
     { 'ok', 2 })
 end)
 
-test('every run reports new settings until the pods have restarted', function()
+test('every run fails until the pods have restarted with the new settings', function()
   local _, run, params = installed(1)
-  local function is_reported()
+  local function exit_code()
     local files = { ['teranode.yaml'] = 'settings: { logLevel: DEBUG }' }
-    local again = test.run('../environment.lua', { after = run, params = params, files = files })
-    return table.concat(again.log):find 'miner1 has new settings' ~= nil
+    return test.run('../environment.lua', { after = run, params = params, files = files }).exit
   end
-  test.equal({ is_reported(), is_reported() }, { true, true })
+  test.equal({ exit_code(), exit_code() }, { 12, 12 })
   test.run('../restart.lua', { after = run, params = { miner = 'miner1', service = 'blockchain' } })
-  test.equal(is_reported(), false)
+  test.equal(exit_code(), 0)
+end)
+
+test('another disk for an existing miner is rejected', function()
+  local _, run = installed(1)
+  local function exit_code(name, value)
+    local params = { miners = 1, services = { 'blockchain' }, [name] = value }
+    return test.run('../environment.lua', { after = run, params = params }).exit
+  end
+  test.equal({ exit_code('storage', '20Gi'), exit_code('storage_class', 'other'), exit_code('storage', '10Gi') },
+    { 2, 2, 0 })
 end)
 
 test('after a cancelled run, a miner gets the UTXO store that its Secret names', function()

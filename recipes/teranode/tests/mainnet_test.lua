@@ -168,6 +168,9 @@ test('a public node keeps the addresses that a later run omits, until it is made
   local run = test.run('../mainnet.lua', options(played, { public_url = url, public_address = '/dns4/a' }))
   local function again(params)
     run = test.run('../mainnet.lua', { after = run, params = options(played, params).params })
+    if run.exit == 12 then
+      run = test.run('../restart.lua', { after = run, params = { miner = 'mainnet', service = 'blockchain' } })
+    end
     test.equal(run.status, 'ok')
     local data = played.objects()['mainnet/configmap/teranode-config'].data
     return { data.listen_mode, data.asset_httpPublicAddress, data.p2p_advertise_addresses }
@@ -175,6 +178,14 @@ test('a public node keeps the addresses that a later run omits, until it is made
   test.equal(again {}, { 'full', url, '/dns4/a' })
   test.equal(again { public_address = '/dns4/b' }, { 'full', url, '/dns4/b' })
   test.equal(again({ settings = { listen_mode = 'listen_only' } })[1], 'listen_only')
-  test.equal(again({ public_url = url })[1], 'listen_only')
-  assert(table.concat(run.log):find 'take effect only together')
+  run = test.run('../mainnet.lua', { after = run, params = options(played, { public_url = url }).params })
+  test.equal({ run.exit, run.error.path }, { 2, 'inspect the cluster' })
+end)
+
+test('a run fails until the node has restarted with another queue', function()
+  local given = options(miners.cluster())
+  local run = test.run('../mainnet.lua', given)
+  given.params.queue = 'other.example.com:9092'
+  run = test.run('../mainnet.lua', { after = run, params = given.params, env = given.env })
+  test.equal({ run.exit, run.error.path }, { 12, 'check for pending restarts' })
 end)

@@ -26,7 +26,8 @@ end
 
 --- Asserts that a run has succeeded, and returns the kinds of the objects that it deleted.
 local function deleted(run)
-  test.equal(run.status, 'ok')
+  -- The miners that a test declares have other settings than those that `environment` writes.
+  assert(run.status == 'ok' or run.error.path == 'check for pending restarts', (run.error or {}).message)
   local kinds = {}
   for _, call in ipairs(run.calls) do
     if call.name == 'kubectl.delete' then
@@ -42,7 +43,8 @@ test('a new miner uses the Kafka topic only while it has a validator', function(
   local run = deploy(played, 'services: { validator: {} }', WITH_VALIDATOR)
   test.equal({ deleted(run), topic(played) }, { {} })
   assert(table.concat(run.log):find 'restart %-p miner=miner1 %-p service=propagation')
-  test.equal({ deleted(deploy(played)), topic(played) }, { {} }) -- the validator keeps running
+  run = deploy(played)
+  test.equal({ run.exit, run.error.path }, { 2, 'inspect the cluster' }) -- the validator is still running
   played.change('miner1', { validator = { enabled = false } })
   deploy(played)
   test.equal(topic(played), '')
@@ -60,9 +62,10 @@ test('an upgrade turns the topic off without another restart', function()
   test.equal({ deleted(run), topic(played) }, { {}, '' })
 end)
 
-test("a user's topic setting wins", function()
-  local played = miners.cluster()
-  deploy(played, ('settings: { %s: "kafka://queue/own" }'):format(TOPIC))
+test("a user's topic setting wins, unless no service would read the topic", function()
+  local played, own = miners.cluster(), ('settings: { %s: "kafka://queue/own" }'):format(TOPIC)
+  test.equal({ deploy(played, own).exit, played.objects()['namespace/miner1'] }, { 2 })
+  deploy(played, own .. '\nservices: { validator: {} }', WITH_VALIDATOR)
   test.equal(topic(played), 'kafka://queue/own')
   deploy(played, ('settings: { %s: "" }\nservices: { validator: {} }'):format(TOPIC), WITH_VALIDATOR)
   test.equal(topic(played), '')

@@ -147,12 +147,12 @@ test('a local.env that is corrected after the containers have started stops a re
   test.equal({ run.exit, run.error.path }, { 11, 'start the containers' })
 end)
 
-test('a process that was started before a correction of local.env gets a warning', function()
+test('a process with an outdated local.env fails the run, and a new run restarts it', function()
   local run = fail_after_start('binary', machine())
   fs.write(run.folder .. '/teranode/regtest/local.env', "logLevel='DEBUG'\n")
   run = run:resume()
-  test.equal(run.status, 'ok')
-  assert_contains(table.concat(run.log), 'warning: the settings or the program of regtest have changed')
+  assert_failed(run, 'the settings or the program of regtest have changed')
+  test.equal(test.run('../binary.lua', { after = run, params = { from = 'program' } }).status, 'ok')
 end)
 
 test('onboard asks about a corrected local.env, and the containers get it', function()

@@ -64,7 +64,7 @@ sampledTest('thirty-three services: one is killed, one is never healthy, the eng
   assert.match(question, /RB1227 +teranode\/regtest2\/local\.env has changed[^;\n]*\n/);
   // A read counts for every command that is running, so the answer names the loop if its items have overlapped.
   const [, step] = /--from '(start blockchain(?:\/regtest2)?)' --yes/.exec(question) ?? assert.fail(question);
-  assert.doesNotMatch(await resumeFrom(machine, step), /add plain =|have changed since the start/);
+  assert.doesNotMatch(await resumeFrom(machine, step), /add plain =/);
   const after = running(machine);
   const names = [1, 2, 3].flatMap((number) => flags.map((flag) => `regtest${number} ${flag}`));
   assert.deepEqual(Object.keys(after).sort(), names.sort());
@@ -144,7 +144,7 @@ sampledTest('a resume asks about a corrected local.env and teranode.yaml, and it
   writeFileSync(local, '');
   writeFileSync(overrides, 'settings: { logLevel: DEBUG }\n');
   assert.match(await machine.ends(machine.start('runbook resume -p patience=5m'), 11), /--from 'check dependencies' --yes/);
-  assert.doesNotMatch(await resumeFrom(machine, 'check dependencies'), /have changed since the start/);
+  await resumeFrom(machine, 'check dependencies');
   const [pid] = running(machine)['regtest blockchain'];
   assert.match(readFileSync(`/proc/${pid}/environ`, 'utf8'), /logLevel=DEBUG/);
 });

@@ -105,9 +105,9 @@ test('an environment, and what a person does with it', async (t) => {
 
 test('the operator starts without its deleted proxy image, and an overrides file adds a service', async (t) => {
   const cluster = await Kubernetes.begin(t, 'miner1');
-  const does = async (name, words) => {
+  const does = async (name, words, exit = 0) => {
     const { code, out } = await cluster.run(t, name, words.split(' '));
-    assert.equal(code, 0, out);
+    assert.equal(code, exit, out);
     return out;
   };
   const file = 'settings: { logLevel: DEBUG }\nservices: { validator: { settings: { validator_kafkaWorkers: 4 } } }\n';
@@ -121,12 +121,13 @@ test('the operator starts without its deleted proxy image, and an overrides file
   assert.deepEqual(container('miner1', 'validator').env, [{ name: 'validator_kafkaWorkers', value: '4' }]);
 
   writeFileSync(join(cluster.folder, 'teranode.yaml'), 'settings: { logLevel: INFO }\n');
-  const out = await does('environment', words.replace(',validator', ''));
-  const suggested = (pattern) => cluster.does('sh', ['-c', pattern.exec(out)[1].replace('recipes/', `${top}recipes/`)]);
-  suggested(/To apply them, run: (.*)/);
+  const withoutValidator = (exit) => does('environment', words.replace(',validator', ''), exit);
+  const follow = (pattern, out) => cluster.does('sh', ['-c', pattern.exec(out)[1].replace('recipes/', `${top}recipes/`)]);
   await does('scale', '-p service=validator -p pods=2');
-  suggested(/To stop it, run: (.*)/);
+  follow(/stop it with: (.*); then/, await withoutValidator(2));
   cluster.kubectl(['wait', '--namespace=miner1', '--for=delete', 'deployment/validator', '--timeout=2m']);
+  follow(/to apply them, run: (.*)/, await withoutValidator(12));
+  await withoutValidator(0);
 });
 
 test('a resume notices a corrected file and a deleted release, and a removal names the remaining volumes', async (t) => {

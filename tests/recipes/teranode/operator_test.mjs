@@ -54,7 +54,7 @@ test('a testing environment', async (t) => {
   const site = new Site(await Kubernetes.begin(t, 'miner1', 'miner2'));
   const oneMiner = [...ENVIRONMENT, 'miners=1'];
   site.writeOverrides('services: { asset: { settings: { own: 1 } } }');
-  assert.doesNotMatch(await site.run(oneMiner), /has new settings/);
+  await site.run(oneMiner);
   assert.deepEqual([site.topicInPod(), site.setting('asset')], ['', '1']);
   const kept = site.keysAndVolumes();
 
@@ -76,7 +76,6 @@ test('a testing environment', async (t) => {
     const pods = () => site.read('pods', '.items[*].metadata.uid');
     const before = pods();
     const events = await site.run([...ENVIRONMENT, 'miners=2', 'utxo_store=postgres']);
-    assert.match(events, /miner1 has new settings/);
     assert.doesNotMatch(events, /restarting/);
     assert.deepEqual([pods(), site.topicInPod('miner2')], [before, '']);
   });
@@ -106,6 +105,8 @@ test('a second mainnet run keeps its keys, volume and pods', async (t) => {
   assert.equal(site.topicInPod('mainnet'), '');
   const pods = () => site.read('pods --selector=app', '.items[*].metadata.uid', 'mainnet');
   const before = pods();
-  assert.doesNotMatch(await site.run(mainnet), /has new settings/);
+  await site.run(mainnet);
+  site.cluster.environment.UTXOSTORE += '&WarmUp=0';
+  assert.match(await site.run(mainnet, 12), /only after a restart/);
   assert.deepEqual([site.keysAndVolumes('mainnet'), pods()], [kept, before]);
 });

@@ -53,7 +53,7 @@ local function program(world, environment)
     local name, command = call.namespace, call.argv[1]
     if call.object:find '^pod/' then
       local value = environment(call)[assert(call.argv[3]:match '%${([%w_]+)')]
-      return value == nil and 'unset\n' or value == '' and 'empty\n' or 'set\n'
+      return value == '' and 'empty\n' or 'set\n'
     elseif command == 'teranode-cli' then
       if call.argv[2] == 'getfsmstate' then
         return 'Current state: ' .. (world.states[name] or 'IDLE') .. '\n'
