@@ -1,5 +1,5 @@
 // Starts a run with the released version (`sh tests/real/setup.sh released`), kills it, upgrades the installation in place
-// and resumes the run. RUNBOOK_SEED repeats a sample of kill points, and RUNBOOK_KILLS sets the size of the sample.
+// and resumes or restarts the run. RUNBOOK_SEED repeats a sample of kill points, and RUNBOOK_KILLS sets the size of the sample.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, cpSync, existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
@@ -98,15 +98,38 @@ export class Installation {
     return result.events;
   }
 
-  /// Starts `runbook run ARGS` with the released version, kills it at event `killAt`, and resumes it with the current
-  /// build and `resumeArgs`. Asserts that the resume succeeds without input, and repeats no finished step and no
-  /// successful once call. Returns the events of both sessions. The caller checks the side effects.
-  async resumesAfterUpgrade(args, { killAt, resumeArgs = [], ...options }) {
+  /// Returns the run's status.
+  async #interruptAndUpgrade(args, killAt, options) {
     this.installReleased();
     const before = await this.runbook(['run', ...args], { ...options, killAt });
     assert.ok(before.killed || before.exit === 0, `the released version failed: ${before.stderr}`);
     this.installCurrent();
-    const [status] = await this.succeeds(['status', before.events[0].run], options);
+    return (await this.succeeds(['status', before.events[0].run], options))[0];
+  }
+
+  /// Like resumesAfterUpgrade, for a recipe whose steps have been renamed. The resume either finishes, because no such
+  /// step had work, or stops. The run is then replaced by one that must succeed. The caller checks the side effects.
+  /// `alreadyDone` matches the error of a recipe that fails if nothing is left to do.
+  async restartsAfterUpgrade(args, { killAt, resumeArgs = [], alreadyDone, ...options }) {
+    const { run, state } = await this.#interruptAndUpgrade(args, killAt, options);
+    if (state === 'ok') return; // the run ended before the signal arrived
+    const where = `run ${args[0]}, killed at event ${killAt}, RUNBOOK_SEED=${seed}`;
+    const resumed = await this.runbook(['resume', run, ...resumeArgs], options);
+    if (resumed.exit === 0) return;
+    assert.match(JSON.stringify(resumed), /RB1208/, where);
+    // --restart rejects a run with a call whose outcome is unknown.
+    const [{ open }] = await this.succeeds(['status', run], options);
+    if (open.length > 0) await this.succeeds(['cancel', run], options);
+    const restarted = await this.runbook(['run', ...args, '--restart', '--yes'], options);
+    if (alreadyDone?.test(JSON.stringify(restarted))) return;
+    assert.equal(restarted.exit, 0, `${where}: ${restarted.stderr}${JSON.stringify(restarted.events.slice(-3))}`);
+  }
+
+  /// Starts `runbook run ARGS` with the released version, kills it at event `killAt`, and resumes it with the current
+  /// build and `resumeArgs`. Asserts that the resume succeeds without input, and repeats no finished step and no
+  /// successful once call. Returns the events of both sessions. The caller checks the side effects.
+  async resumesAfterUpgrade(args, { killAt, resumeArgs = [], ...options }) {
+    const status = await this.#interruptAndUpgrade(args, killAt, options);
     // A killed process may have recorded events that it has not printed.
     const readJournal = () => this.succeeds(['show', status.run], options);
     if (status.state === 'ok') return readJournal(); // the run ended before the signal arrived

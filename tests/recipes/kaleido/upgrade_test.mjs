@@ -1,4 +1,4 @@
-// Runs of kaleido/cluster that the released version started are resumed after an upgrade.
+// Runs of kaleido/cluster that the released version started are restarted after an upgrade.
 // Needs what `tests/real/setup.sh chains released` installs.
 import { strict as assert } from 'node:assert';
 import { rmSync } from 'node:fs';
@@ -37,7 +37,7 @@ async function assertOneBlock(project) {
   for (const number of numbers) assert.equal(await project.ask(number, 'eth_blockNumber'), '0x1', 'one transaction');
 }
 
-test('cluster resumes after an upgrade', async (t) => {
+test('a restart after an upgrade keeps the chain', async (t) => {
   const installation = new Installation(t);
   let events;
   await t.test('a complete run of the released version', async (t) => {
@@ -51,14 +51,14 @@ test('cluster resumes after an upgrade', async (t) => {
   for (const killAt of killPoints(t, 'cluster', events, killCount(1))) {
     await t.test(`killed at event ${killAt}`, async (t) => {
       const { project, played } = await emptyCluster(t);
-      await installation.resumesAfterUpgrade(['kaleido/cluster'], { ...project.options, killAt });
+      await installation.restartsAfterUpgrade(['kaleido/cluster'], { ...project.options, killAt });
       await played;
       await assertOneBlock(project);
     });
   }
 });
 
-test("a run with a user's manifests resumes after an upgrade", async (t) => {
+test("a run with a user's manifests is restarted after an upgrade", async (t) => {
   const installation = new Installation(t);
   let events;
   await t.test('a rerun on the chain of the released version creates nothing', async (t) => {
@@ -72,7 +72,7 @@ test("a run with a user's manifests resumes after an upgrade", async (t) => {
   for (const killAt of killPoints(t, 'manifests', copying, killCount(1))) {
     await t.test(`killed at event ${killAt}, while it copies the files`, async (t) => {
       const project = await clusterForManifests(t);
-      await installation.resumesAfterUpgrade(MANIFESTS, { ...project.options, killAt });
+      await installation.restartsAfterUpgrade(MANIFESTS, { ...project.options, killAt });
       await assertOneBlock(project);
     });
   }

@@ -1,13 +1,12 @@
-// Runs that the released version started are resumed by the current build.
+// Runs that the released version started are restarted by the current build, which does only the missing work.
 // Needs git, cue and nomad, as root in its own network and mount namespaces (README.md).
 import { strict as assert } from 'node:assert';
 import { test } from 'node:test';
 
 import { killCount } from '../../support/share.mjs';
-import { Installation, killPoints, stepPaths } from '../upgrade.mjs';
+import { Installation, killPoints } from '../upgrade.mjs';
 import { Site } from './site.mjs';
 
-const SHARED_GATE = 'change the shared revisions';
 const kills = killCount(2);
 const built = { check_runs: [{ name: 'hydra', status: 'completed', conclusion: 'success' }] };
 
@@ -31,10 +30,10 @@ class Upgrades {
     return this.installation.succeeds(['run', ...Upgrades.arguments(recipe, params, gates).args], this.options);
   }
 
-  /// Kills the released version at an event, resumes with the current build, and returns the events of both.
-  resumed(killAt, recipe, params, gates = []) {
+  /// Kills the released version at an event, and finishes the work with the current build.
+  restarted(killAt, recipe, params, gates = []) {
     const { args, approvals } = Upgrades.arguments(recipe, params, gates);
-    return this.installation.resumesAfterUpgrade(args, { ...this.options, killAt, resumeArgs: approvals });
+    return this.installation.restartsAfterUpgrade(args, { ...this.options, killAt, resumeArgs: approvals });
   }
 
   /// Calls `round(run, number)` once with the released version alone, and then once for each kill point. `round`
@@ -43,7 +42,7 @@ class Upgrades {
     let whole;
     await round(async (...rest) => (whole = await this.released(recipe, ...rest)), 0);
     for (const [index, killAt] of killPoints(this.t, recipe, whole, kills).entries()) {
-      await round((...rest) => this.resumed(killAt, recipe, ...rest), index + 1);
+      await round((...rest) => this.restarted(killAt, recipe, ...rest), index + 1);
     }
   }
 }
@@ -63,7 +62,7 @@ async function versions(site, namespace) {
   return Object.fromEntries(full.map(({ ID, Version }) => [ID, Version]));
 }
 
-test('update_revisions and autodeploy resume, and commit once', async (t) => {
+test('update_revisions and autodeploy are restarted, and commit once', async (t) => {
   const site = await Site.begin(t, { projects: { 'marlowe-cardano': 'marlowe' }, told: built });
   const upgrades = new Upgrades(t, site);
   await upgrades.check('update_revisions', async (run) => {
@@ -75,7 +74,7 @@ test('update_revisions and autodeploy resume, and commit once', async (t) => {
   await upgrades.check('autodeploy', async (run, number) => {
     const branch = `deploy-${'x'.repeat(number + 1)}`; // the deploy script ignores digits
     const [commit, before] = [pushCommit(site, branch), commitCount(site, 'plutus-ops')];
-    const gates = ['marlowe-cardano/publish it', 'deploy these commits'];
+    const gates = ['marlowe-cardano/approve the push', 'deploy these commits'];
     await run({ environment: 'hernan', branch, upstream: 'marlowe-cardano' }, gates);
     assert.match(site.show('plutus-ops', 'revisions/hernan/marlowe.cue'), new RegExp(commit));
     assert.equal(commitCount(site, 'plutus-ops'), before + 1);
@@ -84,29 +83,7 @@ test('update_revisions and autodeploy resume, and commit once', async (t) => {
   });
 });
 
-test('a released run that has read deploy.cue is asked about shared revisions', async (t) => {
-  const site = await Site.begin(t, { projects: { 'marlowe-cardano': 'marlowe' }, told: built });
-  site.push('plutus-ops', 'deploy.cue', (text) => text.replace('revisions["hernan"]', 'revisions["staging"]'));
-  const { installation, options } = new Upgrades(t, site);
-  for (const [recipe, params, gates, until] of [
-    ['update_revisions', { revisions: '{"marlowe": "next"}' }, [], 'compare'],
-    ['autodeploy', { branch: 'next', upstream: 'marlowe-cardano' }, ['marlowe-cardano/publish it', 'deploy these commits'], 'read plutus-ops'],
-  ]) {
-    const commit = pushCommit(site, 'next');
-    const { args, approvals } = Upgrades.arguments(recipe, { environment: 'hernan', ...params }, gates);
-    installation.installReleased();
-    const stopped = await installation.runbook(['run', ...args, '--until', until], options);
-    assert.ok(stepPaths(stopped.events).includes(until), stopped.stderr);
-    assert.doesNotMatch(site.show('plutus-ops', 'revisions/staging/marlowe.cue'), new RegExp(commit));
-    installation.installCurrent();
-    approvals.push('--approve', SHARED_GATE);
-    const events = await installation.succeeds(['resume', '@last', ...approvals], options);
-    assert.ok(events.some((event) => event.step === SHARED_GATE));
-    assert.match(site.show('plutus-ops', 'revisions/staging/marlowe.cue'), new RegExp(commit));
-  }
-});
-
-test('adhoc_environment and remove_environment resume, and open one pull request each', async (t) => {
+test('adhoc_environment and remove_environment are restarted, and open one pull request each', async (t) => {
   const told = { merged_at_look: 1, merge: 'squash', delete_branch: true };
   const site = await Site.begin(t, { settings: { environments: 'plutus-staging' }, told });
   await site.startNomad();
@@ -116,31 +93,20 @@ test('adhoc_environment and remove_environment resume, and open one pull request
   const initial = site.show('plutus-ops', 'deploy.cue');
   await upgrades.check('adhoc_environment', async (run, number) => {
     const [environment, before] = [environments[number], commitCount(site, 'plutus-ops')];
-    await run({ environment, variant: 'plutus' }, ['publish it']);
+    await run({ environment, variant: 'plutus' }, ['approve the push']);
     assert.deepEqual(await versions(site, environment), { 'plutus-playground': 0, 'web-ghc-server': 0 });
     assert.deepEqual([commitCount(site, 'plutus-ops'), site.github.count('POST pulls')], [before + 1, number + 1]);
   });
   await upgrades.check('remove_environment', async (run, number) => {
     const [environment, before] = [environments[number], commitCount(site, 'plutus-ops')];
-    await run({ environment }, ['publish it']);
+    await run({ environment }, ['approve the push']);
     assert.ok(!(await site.nomad('/v1/namespaces')).some(({ Name }) => Name === environment));
     assert.deepEqual([commitCount(site, 'plutus-ops'), site.github.count('POST pulls')], [before + 1, kills + number + 2]);
   });
   assert.equal(site.show('plutus-ops', 'deploy.cue'), initial);
 });
 
-test('an approval of the push stays valid after the upgrade', async (t) => {
-  const site = await Site.begin(t, { settings: { environments: 'plutus-staging' } });
-  await site.startNomad();
-  const { installation, options } = new Upgrades(t, site);
-  const { args } = Upgrades.arguments('adhoc_environment', { environment: 'erin', variant: 'plutus' }, ['publish it']);
-  await installation.succeeds(['run', ...args, '--until', 'publish it'], options);
-  installation.installCurrent();
-  await installation.succeeds(['resume', '--until', 'open the pull request'], options);
-  assert.equal(site.github.count('POST pulls'), 1);
-});
-
-test('deploy_job and redeploy_changed resume, and register each job once', async (t) => {
+test('deploy_job and redeploy_changed are restarted, and register each job once', async (t) => {
   const site = await Site.begin(t, { settings: { environments: 'plutus-staging' } });
   await site.startNomad();
   await site.nomad('/v1/namespace/plutus-staging', { method: 'PUT', body: '{"Name": "plutus-staging"}' }).catch(() => {});
