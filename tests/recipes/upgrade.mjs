@@ -110,16 +110,17 @@ export class Installation {
   /// Like resumesAfterUpgrade, for a recipe whose steps have been renamed. The resume either finishes, because no such
   /// step had work, or stops. The run is then replaced by one that must succeed. The caller checks the side effects.
   /// `alreadyDone` matches the error of a recipe that fails if nothing is left to do.
-  async restartsAfterUpgrade(args, { killAt, resumeArgs = [], alreadyDone, ...options }) {
+  async restartsAfterUpgrade(args, { killAt, alreadyDone, ...options }) {
     const { run, state } = await this.#interruptAndUpgrade(args, killAt, options);
     if (state === 'ok') return; // the run ended before the signal arrived
     const where = `run ${args[0]}, killed at event ${killAt}, RUNBOOK_SEED=${seed}`;
-    const resumed = await this.runbook(['resume', run, ...resumeArgs], options);
+    const resumed = await this.runbook(['resume', run], options);
     if (resumed.exit === 0) return;
-    assert.match(JSON.stringify(resumed), /RB1208/, where);
-    // --restart rejects a run with a call whose outcome is unknown.
+    const isWaiting = resumed.exit === 10;
+    if (!isWaiting) assert.match(JSON.stringify(resumed), /RB1208/, where);
+    // --restart rejects a run that waits at a gate, or has a call whose outcome is unknown.
     const [{ open }] = await this.succeeds(['status', run], options);
-    if (open.length > 0) await this.succeeds(['cancel', run], options);
+    if (isWaiting || open.length > 0) await this.succeeds(['cancel', run], options);
     const restarted = await this.runbook(['run', ...args, '--restart', '--yes'], options);
     if (alreadyDone?.test(JSON.stringify(restarted))) return;
     assert.equal(restarted.exit, 0, `${where}: ${restarted.stderr}${JSON.stringify(restarted.events.slice(-3))}`);

@@ -1,6 +1,8 @@
 // Runs that the released version started are restarted by the current build, which does only the missing work.
 // Needs git, cue and nomad, as root in its own network and mount namespaces (README.md).
 import { strict as assert } from 'node:assert';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
 
 import { killCount } from '../../support/share.mjs';
@@ -13,6 +15,7 @@ const built = { check_runs: [{ name: 'hydra', status: 'completed', conclusion: '
 /// Runs the installed recipes in a site.
 class Upgrades {
   constructor(t, site) {
+    rmSync(join(site.folder, 'recipes'), { recursive: true }); // this copy would hide the installed recipes
     this.t = t;
     this.installation = new Installation(t);
     this.options = { cwd: site.folder, env: site.env };
@@ -21,19 +24,19 @@ class Upgrades {
   static arguments(recipe, params, gates) {
     const given = Object.entries({ ops: 'plutus-ops', ...params }).flatMap((pair) => ['-p', pair.join('=')]);
     const approvals = gates.flatMap((gate) => ['--approve', gate]);
-    return { args: [`plutus/${recipe}`, ...given, ...approvals], approvals };
+    return [`plutus/${recipe}`, ...given, ...approvals];
   }
 
   /// Runs a recipe to its end with the released version, and returns the events.
   released(recipe, params, gates = []) {
     this.installation.installReleased();
-    return this.installation.succeeds(['run', ...Upgrades.arguments(recipe, params, gates).args], this.options);
+    return this.installation.succeeds(['run', ...Upgrades.arguments(recipe, params, gates)], this.options);
   }
 
   /// Kills the released version at an event, and finishes the work with the current build.
   restarted(killAt, recipe, params, gates = []) {
-    const { args, approvals } = Upgrades.arguments(recipe, params, gates);
-    return this.installation.restartsAfterUpgrade(args, { ...this.options, killAt, resumeArgs: approvals });
+    const args = Upgrades.arguments(recipe, params, gates);
+    return this.installation.restartsAfterUpgrade(args, { ...this.options, killAt });
   }
 
   /// Calls `round(run, number)` once with the released version alone, and then once for each kill point. `round`

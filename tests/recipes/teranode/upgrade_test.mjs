@@ -66,8 +66,7 @@ test('processes: stop and clean are restarted', async (t) => {
     for (const killAt of killPoints(t, args[0], events, 2)) {
       installation.installReleased();
       await installation.succeeds(['run', ...start], optionsOf(machine));
-      const more = { killAt, resumeArgs: args.slice(1), alreadyDone: /no node was started/ };
-      await installation.restartsAfterUpgrade(args, optionsOf(machine, more));
+      await installation.restartsAfterUpgrade(args, optionsOf(machine, { killAt, alreadyDone: /no node was started/ }));
       assert.deepEqual(machine.processes('teranode.run -all=0'), []);
       assert.equal(existsSync(join(machine.folder, 'teranode/regtest/node.json')), args[0] === 'teranode/stop');
     }
@@ -81,16 +80,16 @@ test('containers: runs are restarted', async (t) => {
   const args = ['teranode/single_node', '-p', 'services=blockchain,blockassembly,rpc'];
   writeFileSync(join(host.folder, 'teranode.yaml'), OVERRIDES);
   const answer = ['--answer', 'choose the coinbase text.text=/ada/', '--approve', 'approve insufficient resources'];
-  for (const { words, resumeArgs = [], place, node, port, blocks } of [
+  for (const { words, place, node, port, blocks } of [
     { words: args, place: 'single-regtest', node: 'single-regtest', port: 9292, blocks: 1 },
-    { words: ['teranode/onboard', ...answer], resumeArgs: answer, place: 'single-regtest', node: 'single-regtest', port: 9292, blocks: 3 },
+    { words: ['teranode/onboard', ...answer], place: 'single-regtest', node: 'single-regtest', port: 9292, blocks: 3 },
     { words: ['teranode/three_nodes'], place: 'three', node: 'three/node1', port: 21292, blocks: 1 },
   ]) {
     installation.installReleased();
     const events = await installation.succeeds(['run', ...words], options);
     for (const killAt of killPoints(t, words[0], events, slowKills)) {
       const height = await host.lose('rpc', node, port);
-      await installation.restartsAfterUpgrade(words, { ...options, killAt, resumeArgs });
+      await installation.restartsAfterUpgrade(words, { ...options, killAt });
       const mined = (await host.ask(node, port, 'getmininginfo')).blocks - height;
       assert.ok(mined >= 0 && mined <= 2 * blocks, `two runs have mined ${mined} blocks`);
       const hasValidator = words !== args; // `args` lists its services
