@@ -37,7 +37,7 @@ local cluster = jobs.cluster(p)
 local branch = branches.open(p, p.ops, 'remove/' .. p.environment)
 local tools = jobs.tools(branch.folder)
 
-local before = step('read what it has', { timeout = '10m' }, function()
+local before = step('inspect the environment', { timeout = '10m' }, function()
   local deploy = checkout.read(branch.folder, 'deploy.cue')
   local all = environments.of(deploy)
   if not all[p.environment] then
@@ -66,10 +66,10 @@ local before = step('read what it has', { timeout = '10m' }, function()
 end)
 -- Not an error: an earlier run may have removed the entry, and left jobs or the namespace behind.
 if before.available then
-  local warning = ('deploy.cue has no environment %s; available: %s'):format(
+  local note = ('deploy.cue has no environment %s; available: %s'):format(
     p.environment, table.concat(before.available, ', '))
-  log(warning)
-  output { warning = warning }
+  log(note)
+  output { note = note }
 end
 
 local edit = step('edit the files', { timeout = '10m', on_replay = 'repeat' }, function()
@@ -112,7 +112,7 @@ local function stop(name)
   return cluster:stop_job { name, namespace = p.environment, purge = true }
 end
 
-local found = step('look for its jobs', function()
+local found = step('list running jobs', function()
   if edit ~= '' then -- a rejected push must fail the run before any job is stopped
     git.run {
       'push', '--dry-run', '--no-verify', '--quiet', 'origin', '+HEAD:refs/heads/' .. branch.name,

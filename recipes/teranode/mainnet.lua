@@ -14,6 +14,7 @@ local looking = require 'looking'
 local miner = require 'miner'
 local node = require 'node'
 local operator = require 'operator'
+local pending_restart = require 'pending_restart'
 local reachable = require 'reachable'
 local services = require 'services'
 local snapshot = require 'snapshot'
@@ -62,7 +63,9 @@ local p = recipe {
       help = "StorageClass for the node's shared disk; must support ReadWriteMany (default: the cluster's default "
         .. 'StorageClass)',
     },
-    storage = param.string { default = '2400Gi', help = 'size of the shared disk; an archive needs several TB more' },
+    storage = param.string {
+      required = false, help = "size of a new node's shared disk; an archive needs several TB more (default: 2400Gi)",
+    },
   }),
   needs = { kubectl = '>=1.27', helm = '>=3.15' },
   lock = 'teranode/environment',
@@ -92,21 +95,46 @@ local function check_archive(existing)
   end
 end
 
-local found = step('see what is there', function()
-  local existing = cluster_services.existing(home:in_namespace(name), name)
+--- Returns the public addresses, or nil for a listen-only node. A public node keeps those that the parameters omit.
+local function public_addresses()
+  local url, address = p.public_url, p.public_address
+  local current = (home:in_namespace(name):get 'configmap/teranode-config' or {}).data or {}
+  if current.listen_mode == 'full' and current.p2p_advertise_addresses then
+    url, address = url or current.asset_httpPublicAddress, address or current.p2p_advertise_addresses
+  end
+  if url and address then
+    return { url = url, address = address }
+  elseif url or address then
+    fail {
+      'the public_url and public_address parameters take effect only together', exit = 2, final = true,
+      hint = 'to announce blocks, pass both; for a listen-only node, pass neither',
+    }
+  end
+end
+
+local found = step('inspect the cluster', function()
+  local object = cluster_services.find(home:in_namespace(name), name)
+  local existing = object and cluster_services.enabled(object)
   check_archive(existing)
+  public_addresses()
+  local config = configuration.resolve(p, { kind = 'kubernetes', network = p.network, existing = existing })
+  local one = miner.of(home, name, p.network, config.services)
+  if object then
+    storage.reject_change(object, p)
+    cluster_services.reject_dropped(one, object, config.custom)
+  end
+  transactions.check_settings(one, p.settings, config.settings)
   log 'note: this recipe creates volumes and pods, and has not been tested with the peers of a public network'
   return {
-    class = storage.classes(home, p.storage_class).shared,
-    image = miner.image(home, { name }, p.image),
-    config = configuration.resolve(p, { kind = 'kubernetes', network = p.network, existing = existing }),
+    class = storage.classes(home, p.storage_class).shared, image = miner.image(home, { name }, p.image),
+    config = config,
   }
 end)
 local config = found.config
 local one = miner.of(home, name, p.network, config.services)
 operator.watch(home, releases, p, { name })
 -- The check has its own Secret, so that a wrong address does not replace that of a running node.
-step('see that pods reach the stores and the queue', { timeout = '10m', on_replay = 'repeat' }, function()
+step('check store and queue connectivity', { timeout = '10m', on_replay = 'repeat' }, function()
   local function given(key)
     return { valueFrom = { secretKeyRef = { name = 'teranode-check', key = key } } }
   end
@@ -118,7 +146,7 @@ step('see that pods reach the stores and the queue', { timeout = '10m', on_repla
   })
   one.place:delete 'secret/teranode-check'
 end)
-local id = step('make the secrets', { on_replay = 'repeat' }, function()
+local id = step('create secrets', { on_replay = 'repeat' }, function()
   miner.write_settings(one, 'secret/teranode-given', function()
     one.place:create_secret('teranode-given', {
       blockchain_store = p.blockchain_store, utxostore = p.utxostore, miner_wallet_private_keys = p.wallet_keys,
@@ -126,24 +154,6 @@ local id = step('make the secrets', { on_replay = 'repeat' }, function()
   end)
   return cluster.secrets(one.place, name)
 end)
-
---- Returns the public addresses, or nil for a listen-only node. A public node keeps those that the parameters omit.
-local function public_addresses()
-  local url, address = p.public_url, p.public_address
-  local current = (one.place:get 'configmap/teranode-config' or {}).data or {}
-  if not (url and address) and current.listen_mode == 'full' and current.p2p_advertise_addresses then
-    url, address = url or current.asset_httpPublicAddress, address or current.p2p_advertise_addresses
-    if not (p.settings.listen_mode or config.settings.listen_mode) then
-      log(('%s stays public, at %s. To make it listen-only, pass -p settings=%s')
-        :format(name, address, [['{"listen_mode": "listen_only"}']]))
-    end
-  end
-  if url and address then
-    return { url = url, address = address }
-  elseif url or address then
-    log 'warning: public_url and public_address take effect only together. To announce blocks, pass both'
-  end
-end
 
 local function node_settings(public)
   local values = { network = p.network, p2p_peer_id = id, KAFKA_HOSTS = p.queue }
@@ -163,7 +173,8 @@ local is_public = step('write the settings', { on_replay = 'repeat' }, function(
   return values.listen_mode == 'full'
 end)
 local made = {
-  image = found.image, storage_class = found.class, storage = p.storage, secrets = { 'teranode', 'teranode-given' },
+  image = found.image, storage_class = found.class, storage = p.storage or '2400Gi',
+  secrets = { 'teranode', 'teranode-given' },
 }
 if p.seed then
   snapshot.plant(one, made, p.seed)
@@ -179,7 +190,7 @@ if p.seed then
   snapshot.forget(one)
 end
 
-local seen = step('see how far it is', { retry = timeouts.retry(p.patience) }, function()
+local seen = step('check sync progress', { retry = timeouts.retry(p.patience) }, function()
   one.folder = ('kubernetes/%s/%s'):format(home.options.context, name) -- heights are remembered by it
   local words, problem, is_behind = looking.progress(one, '1h')
   return { words = problem or words, is_synced = not is_behind and node.state(one) == 'RUNNING' }
@@ -187,7 +198,7 @@ end)
 if not seen.is_synced then
   output { syncing = seen.words, next = 'run the same command again at any time to see the progress' }
 else
-  step('ask for a block to mine', { retry = timeouts.retry(p.patience) }, function()
+  step('request a mining candidate', { retry = timeouts.retry(p.patience) }, function()
     node.rpc(one, 'getminingcandidate')
   end)
   local password = 'kubectl --namespace %s get secret teranode --output jsonpath={.data.rpc_pass} | base64 -d'
@@ -197,3 +208,4 @@ else
   }
 end
 final_check.miners({ one }, p.patience)
+pending_restart.check { one }

@@ -1,7 +1,5 @@
 -- Namespaces of nomad, and core-1, whose configuration lists them: it makes those in the list, and deletes all others.
 
-local _, handles = ...
-
 local branches = require 'branches'
 local checkout = require 'checkout'
 local environments = require 'environments'
@@ -99,11 +97,11 @@ end
 --- @param cluster nomad.Cluster
 --- @param branch plutus.Branch
 --- @param is_needed boolean
---- @param what string what core-1 alone can do: "make the namespace erin"
+--- @param what string what core-1 alone can do: "create the namespace erin"
 function core.deploy(p, cluster, branch, is_needed, what)
   if not p.core then
     if is_needed then
-      manual('have core-1 deployed', { text = BY_HAND:format(what) })
+      manual('deploy core-1 manually', { text = BY_HAND:format(what) })
     end
     return
   end
@@ -129,16 +127,18 @@ function core.deploy(p, cluster, branch, is_needed, what)
     local switched = host:run {
       next_one.path .. '/bin/switch-to-configuration', 'switch', idempotent = true, check = false,
     }
-    -- A unit that fails makes it end with an error, although the system is the new one.
     if system_of(host) ~= next_one.path then
       fail {
         'core-1 is still running its old system: ' .. switched.stderr:sub(-1000),
         hint = 'fix the problem on core-1; then runbook resume',
       }
     elseif switched.code ~= 0 then
-      handles.warn('incomplete switch', ('core-1 runs the new system, but the switch exited with status %d. Later runs '
-        .. 'do not repeat it. On core-1, check `systemctl --failed`, then run: %s/bin/switch-to-configuration switch')
-        :format(switched.code, next_one.path))
+      fail {
+        ('core-1 runs the new system, but the switch exited with status %d: %s'):format(switched.code,
+          switched.stderr:sub(-1000)),
+        hint = 'on core-1, check `systemctl --failed`, and fix the problem; then repeat the switch with: runbook '
+          .. 'resume. A new run would not repeat it',
+      }
     end
   end)
 end
@@ -147,7 +147,7 @@ end
 --- @param cluster nomad.Cluster
 --- @param name string
 function core.wait(cluster, name)
-  wait_until('nomad has the namespace', {
+  wait_until('wait for the namespace', {
     timeout = '15m',
     why = function()
       return 'core-1 creates the namespace within a minute of being deployed. For details, run on core-1: journalctl '

@@ -4,6 +4,7 @@
 local cluster = require 'cluster'
 local cluster_services = require 'cluster_services'
 local data = require 'data'
+local crypto = require 'crypto'
 local definitions = require 'definitions'
 local hints = require 'hints'
 local json = require 'json'
@@ -213,26 +214,33 @@ end
 --- @param one teranode.Miner
 --- @param name string 'configmap/teranode-config'
 --- @param write fun()
-function miner.write_settings(one, name, write)
-  local function resource_version()
+--- @param version_of? fun(object: table): string default: its resourceVersion
+function miner.write_settings(one, name, write, version_of)
+  local function read_version()
     local object = one.place:get(name)
-    return object and object.metadata.resourceVersion
+    return object and (version_of and version_of(object) or object.metadata.resourceVersion)
   end
-  local before = step('read the resource version', resource_version)
+  local before = step('read the current version', read_version)
   write()
-  if before and before ~= resource_version() then
+  if before and before ~= read_version() then
     pending_restart.record(one)
   end
 end
 
---- Writes the ConfigMap of a miner, for the body of a step.
+--- Writes the ConfigMap of a miner. Call it inside a step.
 --- @param one teranode.Miner
---- @param values table<string, string> over those that every miner has
-function miner.configure(one, values)
+--- @param values table<string, string> these take precedence over the settings that every miner has
+--- @param exempt? table<string, boolean> the settings whose change needs no restart
+function miner.configure(one, values, exempt)
   miner.write_settings(one, 'configmap/teranode-config', function()
     one.place:apply { objects = { cluster.config(one.name, values) }, server_side = true, force_conflicts = true }
+  end, function(object)
+    local compared = {}
+    for key, value in pairs(object.data) do
+      compared[key] = not (exempt or {})[key] and value or nil
+    end
+    return crypto.sha256(json.encode(compared))
   end)
-  pending_restart.report(one)
 end
 
 --- Returns why a deployment is not yet what the Cluster asks for; nil if it is.
@@ -286,7 +294,7 @@ end
 --- whether it has seen the newest.
 local function wait_for_operator(one, list, patience)
   local reason
-  wait_until('the operator has seen it', {
+  wait_until('wait for the operator to reconcile', {
     timeout = patience,
     every = '1s',
     why = function()
@@ -345,7 +353,7 @@ function miner.wait(one, list, patience)
       one.place:rollout_status { 'deployment/' .. its.kubernetes.deployment, timeout = patience }
     end
   end
-  node.wait_for(list, 'healthy', { timeout = patience, every = '1s' }, function(its)
+  node.wait_for(list, 'wait for healthy pods', { timeout = patience, every = '1s' }, function(its)
     local is_well, why = health(one, its)
     return is_well, ('%s: %s'):format(its.name, why)
   end)

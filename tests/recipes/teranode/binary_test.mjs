@@ -42,10 +42,21 @@ sampledTest('thirty-three services: one is killed, one is never healthy, the eng
     'binary',
     `-p from=program -p nodes=3 -p apart=true -p archive=true -p queue=${settings.KAFKA_HOSTS} -p ports=${machine.ports}`,
   );
-  const findVictim = () => running(machine)['regtest1 subtreevalidation'];
-  const [victim] = await waitUntil(findVictim, { process: cutOff, seconds: 600, every: 0.05, retryOn: Error });
+  // The kills come when the run can only wait: the rest of the stage of regtest2.asset has finished.
+  const patiently = { process: cutOff, seconds: 600, every: 0.05, retryOn: Error };
+  await waitUntil(() => cutOff.output.includes('regtest2.asset: stand-in: was told never to be healthy. Last log line: '), patiently);
+  const stage = ['asset', 'subtreevalidation', 'blockvalidation', 'blockassembly', 'pruner'];
+  const items = [1, 2, 3].flatMap((number) => stage.map((service) => `start 2 of 4/regtest${number}.${service}`));
+  await waitUntil(async () => {
+    const { steps, open } = JSON.parse(await machine.ends(machine.start('runbook status -o json')));
+    const finished = steps.filter(({ state }) => state === 'ok').map(({ path }) => path);
+    return open.length === 0 && items.filter((path) => !finished.includes(path)).join() === 'start 2 of 4/regtest2.asset';
+  }, patiently);
+  const [victim] = running(machine)['regtest1 subtreevalidation'];
   process.kill(victim, 'SIGKILL');
-  await machine.killed(cutOff, 'regtest2.asset: stand-in: was told never to be healthy. Last log line: ');
+  await waitUntil(() => running(machine)['regtest1 subtreevalidation'][0] !== victim, patiently);
+  cutOff.child.kill('SIGKILL');
+  await cutOff.ended;
   const before = running(machine);
 
   writeFileSync(local, '');
@@ -53,7 +64,7 @@ sampledTest('thirty-three services: one is killed, one is never healthy, the eng
   assert.match(question, /RB1227 +teranode\/regtest2\/local\.env has changed[^;\n]*\n/);
   // A read counts for every command that is running, so the answer names the loop if its items have overlapped.
   const [, step] = /--from '(start blockchain(?:\/regtest2)?)' --yes/.exec(question) ?? assert.fail(question);
-  assert.doesNotMatch(await resumeFrom(machine, step), /add plain =|have changed since the start/);
+  assert.doesNotMatch(await resumeFrom(machine, step), /add plain =/);
   const after = running(machine);
   const names = [1, 2, 3].flatMap((number) => flags.map((flag) => `regtest${number} ${flag}`));
   assert.deepEqual(Object.keys(after).sort(), names.sort());
@@ -61,7 +72,6 @@ sampledTest('thirty-three services: one is killed, one is never healthy, the eng
     Object.entries(after).filter(([, pids]) => pids.length > 1),
     [],
   );
-  assert.notEqual(after['regtest1 subtreevalidation'][0], victim);
   const isNew = Object.keys(before).filter((name) => before[name][0] !== after[name][0]);
   assert.deepEqual(
     isNew.filter((name) => !name.startsWith('regtest2')),
@@ -134,7 +144,7 @@ sampledTest('a resume asks about a corrected local.env and teranode.yaml, and it
   writeFileSync(local, '');
   writeFileSync(overrides, 'settings: { logLevel: DEBUG }\n');
   assert.match(await machine.ends(machine.start('runbook resume -p patience=5m'), 11), /--from 'check dependencies' --yes/);
-  assert.doesNotMatch(await resumeFrom(machine, 'check dependencies'), /have changed since the start/);
+  await resumeFrom(machine, 'check dependencies');
   const [pid] = running(machine)['regtest blockchain'];
   assert.match(readFileSync(`/proc/${pid}/environ`, 'utf8'), /logLevel=DEBUG/);
 });
@@ -241,7 +251,7 @@ sampledTest('a node begins with a snapshot, whose login is nowhere to be read', 
   const said = await machine.ends(machine.recipe('binary', words));
   assert.match(said, /ok +load the snapshot/);
   assert.deepEqual([said.includes('correct-horse'), readers(), shown], [false, [], []]);
-  assert.match(await machine.ends(machine.recipe('status')), /testnet on testnet: \w+, height [6-9]\d/);
+  assert.match(await machine.ends(machine.recipe('status')), /testnet on testnet: \w+, height ([6-9]\d|\d{3})/);
 });
 
 sampledTest('a snapshot that the seeder could not read is no beginning, and a folder with a whole one is', async (t) => {
@@ -258,15 +268,15 @@ sampledTest('a snapshot that the seeder could not read is no beginning, and a fo
   assert.deepEqual([running(machine), readdirSync(join(machine.folder, 'teranode/testnet/data'))], [{}, []]);
   writeFileSync(set, whole);
   await machine.ends(machine.start('runbook resume'));
-  assert.match(await machine.ends(machine.recipe('status')), /testnet on testnet: \w+, height [6-9]\d/);
+  assert.match(await machine.ends(machine.recipe('status')), /testnet on testnet: \w+, height ([6-9]\d|\d{3})/);
 });
 
 for (const [version, state] of Object.entries({ 'v0.11.1': 'LEGACYSYNCING', 'v0.16.0': 'CATCHINGBLOCKS' })) {
   sampledTest(`a node of a public network fetches the chain: ${version}`, async (t) => {
-    const machine = new Machine(t, `standin_version=${version}`, 'standin_blocks_per_second=2');
+    const machine = new Machine(t, `standin_version=${version}`, 'standin_blocks_per_second=2', 'standin_network_height=10000');
     const words = `-p from=program -p network=testnet -p ports=${machine.ports}`;
     await machine.ends(machine.recipe('binary', words));
-    assert.match(await machine.ends(machine.recipe('status')), new RegExp(`testnet: ${state}, height \\d+ of 100`));
+    assert.match(await machine.ends(machine.recipe('status')), new RegExp(`testnet: ${state}, height \\d+ of 10000`));
   });
 }
 

@@ -105,9 +105,9 @@ test('an environment, and what a person does with it', async (t) => {
 
 test('the operator starts without its deleted proxy image, and an overrides file adds a service', async (t) => {
   const cluster = await Kubernetes.begin(t, 'miner1');
-  const does = async (name, words) => {
+  const does = async (name, words, exit = 0) => {
     const { code, out } = await cluster.run(t, name, words.split(' '));
-    assert.equal(code, 0, out);
+    assert.equal(code, exit, out);
     return out;
   };
   const file = 'settings: { logLevel: DEBUG }\nservices: { validator: { settings: { validator_kafkaWorkers: 4 } } }\n';
@@ -121,12 +121,13 @@ test('the operator starts without its deleted proxy image, and an overrides file
   assert.deepEqual(container('miner1', 'validator').env, [{ name: 'validator_kafkaWorkers', value: '4' }]);
 
   writeFileSync(join(cluster.folder, 'teranode.yaml'), 'settings: { logLevel: INFO }\n');
-  const out = await does('environment', words.replace(',validator', ''));
-  const suggested = (pattern) => cluster.does('sh', ['-c', pattern.exec(out)[1].replace('recipes/', `${top}recipes/`)]);
-  suggested(/To apply them, run: (.*)/);
+  const withoutValidator = (exit) => does('environment', words.replace(',validator', ''), exit);
+  const follow = (pattern, out) => cluster.does('sh', ['-c', pattern.exec(out)[1].replace('recipes/', `${top}recipes/`)]);
   await does('scale', '-p service=validator -p pods=2');
-  suggested(/To stop it, run: (.*)/);
+  follow(/stop it with: (.*); then/, await withoutValidator(2));
   cluster.kubectl(['wait', '--namespace=miner1', '--for=delete', 'deployment/validator', '--timeout=2m']);
+  follow(/to apply them, run: (.*)/, await withoutValidator(12));
+  await withoutValidator(0);
 });
 
 test('a resume notices a corrected file and a deleted release, and a removal names the remaining volumes', async (t) => {
@@ -136,14 +137,14 @@ test('a resume notices a corrected file and a deleted release, and a removal nam
   const setLevel = (level) => writeFileSync(join(cluster.folder, 'teranode.yaml'), `settings: { logLevel: ${level} }\n`);
   cluster.kubectl(['create', 'namespace', 'miner1']);
   setLevel('INFO');
-  await run('environment', '-p', 'miners=1', '-p', 'services=blockchain', '--until', 'bring up the dependencies');
+  await run('environment', '-p', 'miners=1', '-p', 'services=blockchain', '--until', 'install dependencies');
 
   setLevel('DEBUG');
   assert.match(await runbook(11, 'resume'), /teranode\.yaml has changed/);
   setLevel('INFO');
   cluster.does('helm', ['uninstall', 'dependencies', '--namespace=miner1', '--wait']);
   assert.match(await runbook(11, 'resume'), /dependencies.* was removed/);
-  await runbook(0, 'resume', '--rerun', 'bring up the dependencies/miner1');
+  await runbook(0, 'resume', '--rerun', 'install dependencies/miner1');
   assert.equal(cluster.list('statefulsets', 'miner1').length, 2);
 
   const removed = await run('remove_miner', '-p', 'miner=miner1', '--approve', 'remove miner1');
