@@ -36,7 +36,7 @@ local p = recipe {
 
 -- Neither the chain nor the contract need be there any more: the jobs are what is to go.
 local everybody = nodes.of(p)
-local known = step('see which contracts are ours', function()
+local known = step('list known OCR3 contracts', function()
   local ours = {}
   for _, contract in ipairs(deployed.known(p.chain_id, p.namespace)) do
     ours[#ours + 1] = contract.kind == 'ocr3' and contract.address or nil

@@ -36,7 +36,7 @@ local place = deployed.place(chain, p.namespace)
 local everybody = nodes.of(p)
 local known = dons.known(p, chain, place, everybody)
 
-local found = step('look for the registry', { on_replay = 'repeat' }, function()
+local found = step('find the capabilities registry', { on_replay = 'repeat' }, function()
   local named = p.registry and { path = 'the parameter registry', registry = p.registry }
   local there = not p.fresh_registry and deployed.look_for(chain, place, 'registry', named) or nil
   if not there then
@@ -52,7 +52,7 @@ local contract = deployed.ensure(chain, place, 'registry', found.registry, p.reg
 local wanted = registry.wanted(list, keys, { admin = chain.sender, name = p.operator })
 local told = registry.fill(chain, contract.address, wanted)
 
-step('remember which DONs there are', function()
+step('record the DONs', function()
   return dons.remember(place, known)
 end)
 

@@ -37,7 +37,7 @@ deployment.check_overrides(p.overrides, p.namespace)
 local result = deployment.deploy(to, p, { clean = p.clean, overrides = p.overrides })
 -- Not before: if the cluster cannot be deployed, the old one still works with them.
 if p.clean then
-  step('forget the contracts', { on_replay = 'repeat' }, function()
+  step('clear the contract records', { on_replay = 'repeat' }, function()
     return deployed.forget(p.chain_id, p.namespace, p.artefacts)
   end)
 end

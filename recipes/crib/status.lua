@@ -58,13 +58,13 @@ local cluster = p.context and tolerant(problems, 'the cluster', function()
   return kubectl.cluster { context = p.context, namespace = p.namespace, kubeconfig = p.kubeconfig }
 end)
 if cluster then
-  pods = look('look at the pods', function()
+  pods = look('inspect the pods', function()
     local found = deployment.look { namespace = p.namespace, cluster = cluster }
     return { image_tag = found.image_tag, lives_until = found.lives_until }
   end) or {}
 end
 
-local of_nodes = each('look at', list, { key = 'name', jobs = 8 }, inspection.node)
+local of_nodes = each('inspect nodes', list, { key = 'name', jobs = 8 }, inspection.node)
 
 local on_chain = {}
 local chain, place
@@ -73,13 +73,13 @@ tolerant(problems, 'the chain', function()
   place = deployed.place(chain, p.namespace)
 end)
 if place then
-  on_chain.balances = look('look at the balances', function(unknown)
+  on_chain.balances = look('read balances', function(unknown)
     return balances.look(p, list, unknown)
   end)
-  on_chain.configuration = look('look at the configuration', function()
+  on_chain.configuration = look('read the OCR3 configuration', function()
     return inspection.configuration(p, chain, place, list)
   end)
-  on_chain.reports = look('look for reports', function()
+  on_chain.reports = look('list reports', function()
     return inspection.reports(p, chain, place)
   end)
   on_chain.consensus = look('check consensus', function(found)

@@ -18,7 +18,7 @@ local p = recipe {
 
 namespaces.check(p)
 local cluster = kubectl.cluster { context = p.context, namespace = p.namespace, kubeconfig = p.kubeconfig }
-step('choose how long the namespace lives', function()
+step('choose the namespace TTL', function()
   return lifetime.typed(p)
 end)
 output { lives_until = lifetime.label(cluster, p.namespace, p) }

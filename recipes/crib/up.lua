@@ -108,7 +108,7 @@ end)
 
 --- Call it before the workflow starts, which may report at once and then not again until a price changes.
 local function latest_block()
-  return step('see which block it is', function()
+  return step('read the block number', function()
     return chain:block().number
   end)
 end

@@ -71,7 +71,7 @@ const RECIPES = {
       steps: 10,
       input: {
         file: 'artefacts/deployed_contracts.json',
-        until: 'see which contracts are ours',
+        until: 'list known OCR3 contracts',
         correction: (text) => JSON.stringify({ ...JSON.parse(text), ocrContract: DEPLOYER }),
       },
       async check() {

@@ -37,7 +37,7 @@ function connections.check_chain(chain, list, options)
     end
     return found
   end
-  wait_until('see whether the nodes use this chain', {
+  wait_until('wait for the nodes to use this chain', {
     timeout = options.timeout,
     every = '2s',
     why = function()
@@ -60,7 +60,7 @@ end
 --- of the first. The hint repeats the group `pods` of up, which deploys the chart.
 --- @param options table namespace, p2p_port, capabilities_port; dons = how many nodes each has, if there are several
 function connections.check_ports(cluster, options)
-  step('see whether the nodes reach each other', function()
+  step('check peer connectivity', function()
     local list = of_nodes(kubernetes_nodes.find(cluster, options.namespace))
     local common = {
       services = cluster:list { 'services' },

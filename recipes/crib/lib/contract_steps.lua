@@ -144,7 +144,7 @@ function Steps:read_deployed(optional)
   if self.p.receiver then
     table.insert(kinds, 'receiver')
   end
-  self.found = step('look at what is deployed', { on_replay = 'repeat' }, function()
+  self.found = step('find deployed contracts', { on_replay = 'repeat' }, function()
     local found = {}
     if not self.p.fresh_contracts then
       found = deployed.look(self.chain, self.place, self.p.artefacts, self.all_nodes, kinds)
@@ -210,7 +210,7 @@ end
 --- Checks the bytecode files, the account's balance, the syntax of ocr_config.json, and whether signers are replaced.
 --- @param optional? string[] more kinds of contract that will be deployed if they are missing
 function Steps:check_inputs(optional)
-  step('check what was asked for', { on_replay = 'reuse' }, function()
+  step('validate inputs', { on_replay = 'reuse' }, function()
     check_missing(self, self.found)
     for _, kind in ipairs(optional or {}) do
       if not self.found[kind] then
@@ -265,7 +265,7 @@ function Steps:set_ocr3_config()
   if on_chain.count ~= self.found.on_chain.count then
     self.sent.configurations = self.sent.configurations + 1
   end
-  step('write the block into deployed_contracts.json', { on_replay = 'repeat' }, function()
+  step('record the configuration block', { on_replay = 'repeat' }, function()
     return artefact.write(self.p.artefacts, self.addresses, on_chain.block)
   end)
 end
@@ -294,7 +294,7 @@ function Steps:fund_transmitters()
 end
 
 function Steps:check_transmitter_funds()
-  step('see that all transmitters have funds', function()
+  step('check transmitter balances', function()
     funding.require_some(self.chain, funding_options(self).addresses)
   end)
 end

@@ -21,7 +21,7 @@ local KINDS = {
   registry = {
     name = 'capabilities registry', step = 'deploy the capabilities registry', types = { 'CapabilitiesRegistry ' },
   },
-  receiver = { name = 'receiver of reports', step = 'deploy the receiver of reports', types = { '' } }, -- any type
+  receiver = { name = 'receiver of reports', step = 'deploy the report receiver', types = { '' } }, -- any type
 }
 local NAMES = { 'ocr3', 'forwarder' }
 
@@ -31,7 +31,7 @@ local NAMES = { 'ocr3', 'forwarder' }
 --- @param namespace string
 --- @return table { chain, namespace, prefix }: another namespace's key begins with chain too
 function deployed.place(chain, namespace)
-  return step('see which chain it is', function()
+  return step('identify the chain', function()
     local found = eth.connect { url = chain.options.url, chain_id = chain.options.chain_id }
     local of_chain = ('crib/%s/%s/'):format(tostring(found.chain_id), found.genesis:sub(3, 18))
     return { chain = of_chain, namespace = namespace, prefix = of_chain .. namespace .. '/' }

@@ -225,7 +225,7 @@ end
 --- @param path? string
 --- @param kept? string
 local function overrides_file(project, path, kept)
-  return path or kept and step('write the overrides of the last deployment', function()
+  return path or kept and step('restore the previous overrides', function()
     local file = fs.temp() .. '/crib-cluster-overrides.yaml'
     pipelines.require_overrides_reader(project:print().config, file)
     fs.write(file, kept, { mode = '0600' })
@@ -325,10 +325,10 @@ end
 --- @return table { namespace, revision, nodes = their addresses, lives_until }
 function deployment.deploy(to, p, options)
   options = options or {}
-  local before = step('see how the namespace was deployed', function()
+  local before = step('inspect the current deployment', function()
     return deployment.look(to, not p.image)
   end)
-  local lives_until = step('choose how long the namespace lives', function()
+  local lives_until = step('choose the namespace TTL', function()
     return lifetime.choose(p, before)
   end)
   local file = overrides_file(to.project, options.overrides, not options.clean and before.overrides)
@@ -369,7 +369,7 @@ function deployment.deploy(to, p, options)
     end)
   end
   pod_configuration.renew(to.cluster, before.nodes, p.pod_timeout)
-  local addresses = step('read the addresses of the nodes', function()
+  local addresses = step('read node URLs', function()
     local urls = {}
     for index, node in ipairs(kubernetes_nodes.find(to.cluster, to.namespace)) do
       urls[index] = node.url

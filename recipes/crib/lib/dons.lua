@@ -316,7 +316,7 @@ end
 ---   later step, so that a resume finds the DONs from the corrected file
 --- @return table? as the parameter dons; nil if all nodes are one DON
 function dons.known(p, chain, place, everybody, options)
-  return p.dons or step('see which DONs there are', { on_replay = 'repeat' }, function()
+  return p.dons or step('list node groups', { on_replay = 'repeat' }, function()
     local recorded = state.get(place.prefix .. 'dons')
     if recorded or p.fresh_contracts then
       return recorded or nil

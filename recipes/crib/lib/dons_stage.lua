@@ -88,7 +88,7 @@ return function(p)
   -- Register the capabilities, nodes and DONs.
   local told = registry.fill(chain, addresses.registry,
     registry.wanted(dons.of(resolved, everybody), keys, { admin = chain.sender, name = p.operator }))
-  local registered = step('remember which DONs there are', function()
+  local registered = step('record the DONs', function()
     return dons.remember(place, resolved)
   end)
 

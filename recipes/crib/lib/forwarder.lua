@@ -85,13 +85,13 @@ end
 
 --- Asks where nothing tells: a forwarder of the seed era that this project did not configure.
 local function asked(place, config)
-  local said = ask('tell what the forwarder accepts', {
+  local said = ask('confirm the forwarder configuration', {
     configured = param.boolean { help = ('true: it accepts the reports of DON %s already'):format(config.don_id) },
   })
   if not said.configured then
     return 'set'
   end
-  step('remember what the forwarder accepts', function()
+  step('record the forwarder configuration', function()
     return remember(place, config)
   end)
   return 'same'
@@ -101,7 +101,7 @@ end
 --- @param config table as that of compare
 --- @return boolean whether a transaction was sent
 function forwarder.configure(chain, place, config)
-  local found = step('look at the forwarder', function()
+  local found = step('check the forwarder configuration', function()
     return forwarder.compare(chain, place, config)
   end)
   if found == 'ask' then

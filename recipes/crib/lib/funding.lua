@@ -32,7 +32,7 @@ end
 --- Fills up each account that has less than `below`, side by side, a step for each.
 --- @return number how many were paid
 function funding.fill(chain, options)
-  local filled = each('fund', options.addresses, { jobs = 8 }, function(address)
+  local filled = each('fund transmitters', options.addresses, { jobs = 8 }, function(address)
     identities.verify()
     return chain:top_up { to = address, target = options.target, below = options.below }
   end)

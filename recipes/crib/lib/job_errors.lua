@@ -11,7 +11,7 @@ local job_errors = {}
 --- @param job_type? string default: all jobs
 --- @return string[] names of the nodes that have errors
 function job_errors.check(list, job_type)
-  local has_errors = each('check the jobs on', list, { key = 'name', jobs = 8 }, function(node)
+  local has_errors = each('check for job errors', list, { key = 'name', jobs = 8 }, function(node)
     local selected = {}
     for _, job in ipairs(nodes.api(node):jobs { with_errors = true }) do
       if not job_type or job.type == job_type then

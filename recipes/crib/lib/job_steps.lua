@@ -53,7 +53,7 @@ end
 --- Finds the OCR3 contract, its era, and the block and signers of its configuration.
 function Steps:read_configuration()
   local p = self.p
-  local found = step('look at what is deployed', { on_replay = 'repeat' }, function()
+  local found = step('find deployed contracts', { on_replay = 'repeat' }, function()
     local contract = deployed.find(self.chain, self.place, p.artefacts, self.all_nodes).ocr3.address
     local multichain = p.era ~= '2024-06'
     if not p.era then

@@ -121,7 +121,7 @@ end
 --- run has written is known only by what there was before; and a node may be there only when the run is resumed.
 --- @return table<string, boolean> by name; without nodes that do not answer
 local function lacking(name, list, wanted_on)
-  return each('see what is there, then ' .. name, list, { key = 'name', jobs = 8 }, function(node)
+  return each(name, list, { key = 'name', jobs = 8 }, function(node)
     return nodes.if_it_answers(function()
       return find(nodes.api(node):jobs(), wanted_on(node)) == nil
     end)
@@ -130,22 +130,22 @@ end
 
 --- Has each node its job, a step for each. Where a resumed run has another text than before, because somebody has
 --- corrected it, the nodes that are done get it, too.
---- @param name string of the steps
+--- @param names { check: string, put: string } the names of the two loops
 --- @param wanted_on function|false of a node: what is to be there, as of wanted(), with is_unfinished = true if that is
 ---   not all; false: whatever is there
 --- @param put function of a node, which puts it there and returns { done } as of put(); the body of its step
 --- @return table results by name of the node
 --- @return number how many jobs the run has written
-function jobs.everywhere(name, list, wanted_on, put)
-  local lacked = wanted_on and lacking(name, list, wanted_on) or {}
+function jobs.everywhere(names, list, wanted_on, put)
+  local lacked = wanted_on and lacking(names.check, list, wanted_on) or {}
   local results, left = {}, list
   for correction = 0, MOST_CORRECTIONS do
-    local title = correction == 0 and name or ('correction %d: %s'):format(correction, name)
+    local title = correction == 0 and names.put or ('correction %d: %s'):format(correction, names.put)
     for key, result in pairs(each(title, left, CONVERGE_NODES, put)) do
       lacked[key] = lacked[key] or result.done ~= 'kept'
       results[key] = result
     end
-    local names = jobs.set_of(at_every_start(function()
+    local is_outdated = jobs.set_of(at_every_start(function()
       local missing = {}
       for index, node in ipairs(wanted_on and outdated(list, wanted_on) or {}) do
         missing[index] = node.name
@@ -154,7 +154,7 @@ function jobs.everywhere(name, list, wanted_on, put)
     end))
     left = {}
     for _, node in ipairs(list) do
-      left[#left + 1] = names[node.name:lower()] and node or nil
+      left[#left + 1] = is_outdated[node.name:lower()] and node or nil
     end
     if #left == 0 then
       local written = 0
@@ -211,7 +211,7 @@ end
 function jobs.ailing(list, contract)
   -- A node that was just started answers a moment later than its pod says.
   local patiently = { key = 'name', jobs = 8, retry = { attempts = 8, initial = '1s', on = { 'RB3401' } } }
-  local told = each('see how the job does on', list, patiently, function(node)
+  local told = each('check OCR3 jobs', list, patiently, function(node)
     local there = jobs.of_contract(nodes.api(node):jobs { with_errors = true }, contract)
     local problems = jobs.errors(there, node)
     if #there == 0 then
@@ -289,9 +289,9 @@ end
 --- @return number how many
 function jobs.delete(list, is_meant)
   local restarts = require 'restarts'
-  local deleted = each('delete the jobs on', list, CONVERGE_NODES, function(node)
+  local deleted = each('delete jobs', list, CONVERGE_NODES, function(node)
     local api, gone = nodes.api(node), {}
-    local meant = step('see which are meant', function()
+    local meant = step('list matching jobs', function()
       return matching_jobs(node, is_meant)
     end)
     local still_matches = {} -- a node with a new database gives the recorded IDs to other jobs

@@ -54,7 +54,7 @@ end
 --- @param p table parameters chart, image, image_tag
 function logins.check(p)
   local chart, image = registry_of(p.chart), registry_of(p.image)
-  return (chart or image) and step('see whether the logins hold', function()
+  return (chart or image) and step('check AWS and registry credentials', function()
     local commands = missing(chart, image, p)
     if #commands > 0 then
       fail {

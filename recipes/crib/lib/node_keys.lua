@@ -130,7 +130,7 @@ end
 --- @return table entries of PublicKeys.json by name of the node
 function node_keys.by_name(list, options)
   local session = handles.session().id
-  local entries = each('read the keys of', list, { key = 'name', jobs = 8, on_replay = 'repeat' }, function(node)
+  local entries = each('read node keys', list, { key = 'name', jobs = 8, on_replay = 'repeat' }, function(node)
     local entry = node_keys.read(node, options)
     entry.session = session
     return entry

@@ -35,14 +35,15 @@ function ocr3_jobs.put(place, list, options)
     local wanted = wanted_there(node)
     local can_restart = options.cluster and not options.only_replay and not node.bootstrap
     if can_restart then
-      restarts.perform('restart the node', options.cluster, node)
+      restarts.perform('check for a pending restart', 'restart the node', options.cluster, node)
     end
     local job = options.only_replay and { external_id = wanted.external_id, done = 'kept' }
-      or step('put the job there', function()
+      or step('create the job', function()
         return jobs.put(place, node, wanted)
       end)
     if can_restart then -- before the replay, which a restart would abort
-      restarts.perform('restart the node with its new job', options.cluster, node)
+      restarts.perform('check for a restart after the job change', 'restart the node with its new job',
+        options.cluster, node)
     end
     local replays = options.only_replay or job.replayed ~= options.block
     if replays then
@@ -52,7 +53,8 @@ function ocr3_jobs.put(place, list, options)
     end
     return { job = job.external_id, done = job.done, replayed = replays }
   end
-  local results, written = jobs.everywhere('provision', list, not options.only_replay and wanted_there, provision)
+  local names = { check = 'check for existing OCR3 jobs', put = 'provision' }
+  local results, written = jobs.everywhere(names, list, not options.only_replay and wanted_there, provision)
   local all = { ids = {}, written = written, replayed = 0 }
   for name, result in pairs(results) do
     all.ids[name] = result.job

@@ -64,7 +64,7 @@ function Steps:read_contracts()
     self.dons = dons.of(known_dons, self.all_nodes)
     table.insert(kinds, 'registry')
   end
-  self.contracts = step('look at what is deployed', { on_replay = 'repeat' }, function()
+  self.contracts = step('find deployed contracts', { on_replay = 'repeat' }, function()
     if not fs.exists(p.outpath) then
       fail {
         ('the directory %s for the overrides does not exist'):format(p.outpath),

@@ -11,7 +11,7 @@ local identities = require 'identities'
 --- @return table { path, changed = whether the run has changed it }
 return function(path, make)
   local name = path:match '[^/]+$'
-  local before = step('look at ' .. name, function()
+  local before = step('read ' .. name, function()
     return fs.exists(path) and crypto.sha256(fs.read(path))
   end)
   return step('write ' .. name, function()

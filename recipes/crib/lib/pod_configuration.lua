@@ -107,7 +107,7 @@ end
 --- @param before table<string, crib.PodConfiguration> the workloads at the start of the deployment
 --- @param timeout string
 function pod_configuration.renew(cluster, before, timeout)
-  local found = step('see what is to run', { on_replay = 'repeat' }, function()
+  local found = step('list workloads', { on_replay = 'repeat' }, function()
     local all, outdated = data.array {}, data.array {}
     for object, running in pairs(pod_configuration.observe(cluster, before)) do
       table.insert(all, object)
@@ -119,7 +119,7 @@ function pod_configuration.renew(cluster, before, timeout)
     table.sort(outdated)
     return { all = all, outdated = outdated }
   end)
-  each('replace the pods of', found.outdated, { key = step_key, jobs = 8 }, function(object)
+  each('restart outdated workloads', found.outdated, { key = step_key, jobs = 8 }, function(object)
     return cluster:rollout_restart(object)
   end)
   if #found.outdated > 0 then
@@ -127,7 +127,7 @@ function pod_configuration.renew(cluster, before, timeout)
       record_restarts(cluster, found.outdated)
     end)
   end
-  each('wait for', found.all, { key = step_key, jobs = 8 }, function(object)
+  each('wait for the workloads', found.all, { key = step_key, jobs = 8 }, function(object)
     return cluster:rollout_status { object = object, timeout = timeout }
   end)
   if #found.all == 0 then

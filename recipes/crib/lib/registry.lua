@@ -212,7 +212,7 @@ end
 --- @param wanted table of wanted()
 --- @return table { sent = transactions, operator_id, dons = { name = id } }
 function registry.fill(chain, address, wanted)
-  local missing = step('see what the registry lacks', function()
+  local missing = step('list missing registry entries', function()
     return registry.missing(wanted, registry.read(chain, address))
   end)
   local sent = #missing.dons
@@ -238,7 +238,7 @@ function registry.fill(chain, address, wanted)
   each('add the DON', missing.dons, { key = 'name' }, function(don)
     return tell(chain, address, abi.ADD_DON, { don.nodes, don.configs, true, don.accepts_workflows, don.f })
   end)
-  return step('read what the registry has', function()
+  return step('read the registry IDs', function()
     local held = registry.read(chain, address)
     local ids = {}
     for _, don in ipairs(wanted.dons) do

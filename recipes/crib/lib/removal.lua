@@ -95,7 +95,7 @@ end
 --- @param new_namespace string of removal.check
 --- @return table what was lost, by address
 function removal.of(p, to, new_namespace)
-  local lost = step('look at what is lost', function()
+  local lost = step('read remaining balances', function()
     local unknown = {}
     local list = tolerant(unknown, 'the nodes', function()
       return nodes.read(p, to.cluster)
@@ -105,15 +105,15 @@ function removal.of(p, to, new_namespace)
   gate('remove the cluster', { text = approval_text(p), show = lost })
   local left = lost.balances
   if p.return_to then
-    local coins = step('see what can be sent back', function()
+    local coins = step('calculate refunds', function()
       return are_nodes_gone(p, to) and {} or balances.sendable(p, nodes.read(p, to.cluster))
     end)
-    step('send it back', { on_replay = 'repeat' }, function()
+    step('send refunds', { on_replay = 'repeat' }, function()
       if coins[1] and not are_nodes_gone(p, to) then
         balances.send(p, nodes.read(p, to.cluster), coins)
       end
     end)
-    wait_until('it has left the nodes', { timeout = '10m' }, function()
+    wait_until('wait for the refunds', { timeout = '10m' }, function()
       return balances.have_left(p, coins) or are_nodes_gone(p, to)
     end)
     left = step('read the balances after the refunds', function()

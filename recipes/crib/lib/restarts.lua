@@ -77,11 +77,12 @@ local function workload_of(cluster, node)
 end
 
 --- Restarts the node's pod if it needs a restart, and waits until the new one responds.
---- @param name string the name of the step
+--- @param check_name string the name of the step that checks
+--- @param name string the name of the step that restarts
 --- @param cluster kubectl.Cluster
 --- @param node table an entry of nodes.of
-function restarts.perform(name, cluster, node)
-  local object = step('check whether to ' .. name, function()
+function restarts.perform(check_name, name, cluster, node)
+  local object = step(check_name, function()
     return restarts.status(node) and workload_of(cluster, node)
   end)
   if not object then

@@ -34,9 +34,9 @@ end
 --- Makes the bridges of feeds on nodes, a step for each node.
 --- @return number how many were made or changed
 function streams.put_bridges(list, watched)
-  local put = each('put the bridges on', list, { key = 'name', jobs = 8 }, function(node)
+  local put = each('create bridges', list, { key = 'name', jobs = 8 }, function(node)
     local api = nodes.api(node)
-    local missing = step('see which are missing', function()
+    local missing = step('list missing bridges', function()
       return without_bridge(api, watched)
     end)
     for _, feed in ipairs(missing) do
@@ -96,8 +96,9 @@ function streams.put_jobs(place, list, options)
     local function wanted_there(node)
       return wanted_on(node, feed, options)
     end
-    local name = ('put the job of %s on'):format(feeds.key(feed))
-    local _, count = jobs.everywhere(name, list, wanted_there, function(node)
+    local key = feeds.key(feed)
+    local names = { check = ('check for existing %s jobs'):format(key), put = ('create %s jobs'):format(key) }
+    local _, count = jobs.everywhere(names, list, wanted_there, function(node)
       local job = jobs.put(place, node, wanted_there(node))
       local block = options.blocks and options.blocks[feed.id]
       if block and needs_replay(node, job, block) then -- the configuration is older than the job

@@ -99,7 +99,7 @@ function verifier.ensure(chain, place, found, p)
   local proxy = deployed.ensure(chain, place, 'verifier_proxy', found.verifier_proxy, p.verifier_proxy_bytecode_file,
     NOBODY)
   local contract = deployed.ensure(chain, place, 'verifier', found.verifier, p.verifier_bytecode_file, proxy.address)
-  local known = step('see whether the proxy knows the verifier', function()
+  local known = step('check the verifier registration', function()
     local logs = chain:logs { INITIALIZED, address = proxy.address, from_block = proxy.block or 0 }
     for _, entry in ipairs(logs) do
       if entry.arguments.verifierAddress:lower() == contract.address:lower() then
@@ -109,7 +109,7 @@ function verifier.ensure(chain, place, found, p)
     return false
   end)
   if not known then
-    step('have the proxy know the verifier', function()
+    step('register the verifier with the proxy', function()
       return chain:send({ INITIALIZE, { contract.address }, to = proxy.address }).hash
     end)
   end
@@ -122,7 +122,7 @@ end
 --- @param options table contract, chain_id, configuration
 --- @return number transactions sent
 function verifier.configure(chain, list, options)
-  local outdated = step('see which feeds are configured', function()
+  local outdated = step('list feeds to configure', function()
     local found = {}
     for _, feed in ipairs(list) do
       local details = chain:call { DETAILS, { feed.id }, to = options.contract }

@@ -15,7 +15,7 @@ return function(p)
   local everybody = nodes.of(p)
   local known = dons.known(p, chain, place, everybody)
   local answering, silent = nodes.answering(dons.workflow_nodes(known, everybody))
-  local first_era = p.era == '2024-06' or not p.era and step('see of which era the contracts are', function()
+  local first_era = p.era == '2024-06' or not p.era and step('detect the contract version', function()
     return deployed.is_first_era(chain, place, p.artefacts)
   end)
 

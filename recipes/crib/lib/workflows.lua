@@ -95,7 +95,8 @@ function workflows.put(place, list, text)
   local function wanted_on(node)
     return jobs.wanted(text, keys.peer_id { node = node.name, p2p = nodes.api(node):p2p_keys() }, 'workflow')
   end
-  local put, written = jobs.everywhere('put the workflow on', list, wanted_on, function(node)
+  local names = { check = 'check for existing workflow jobs', put = 'create workflow jobs' }
+  local put, written = jobs.everywhere(names, list, wanted_on, function(node)
     local job = jobs.put(place, node, wanted_on(node))
     return { external_id = job.external_id, done = job.done }
   end)

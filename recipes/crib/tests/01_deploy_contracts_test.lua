@@ -317,7 +317,7 @@ crib.test('the forwarder is configured where it is asked for: of June 2024 it as
   at:run(CONTRACTS)
   local run = at:run(CONTRACTS, { set_forwarder_config = true }, 10)
   test.equal(at:sent(), crib.FIRST_RUN)
-  at.answers = { ['tell what the forwarder accepts'] = { configured = false } }
+  at.answers = { ['confirm the forwarder configuration'] = { configured = false } }
   at:resume(run)
   test.equal(at:sent(), crib.FIRST_RUN + 1)
   at.answers = nil

@@ -33,7 +33,7 @@ end
 
 removal_test('purge shows what is lost, waits for somebody to agree, and makes the next namespace', function(at, pods)
   local run = begin(at, 'purge')
-  local lost = run.steps['look at what is lost'].result
+  local lost = run.steps['read remaining balances'].result
   test.equal(lost.balances[at.keys[2].EthAddress], '0.05 ether')
   assert(lost.unknown[1]:find 'no chainlink node crib pods found in crib%-a')
   test.equal(crib.count(run, 'devspace.purge'), 0)
@@ -91,7 +91,7 @@ end)
 removal_test('a chain that was stopped does not keep a cluster from being removed', function(at)
   at.calls.eth = test.failure('RB0701', 'the chain was stopped')
   local run = begin(at, 'purge')
-  assert(run.steps['look at what is lost'].result.unknown[2]:find '^the chain: ')
+  assert(run.steps['read remaining balances'].result.unknown[2]:find '^the chain: ')
   approve(at, run)
 end)
 

@@ -39,7 +39,7 @@ crib.test('it tells what it can where a node and the chain were stopped', functi
   at:run '01_deploy_contracts'
   at:run '02_deploy_jobspecs'
   at.nodes['http://node3'].down = true
-  crib.says(at:run 'status', 'its jobs: ', '0.05 ether', 'look at the configuration: ')
+  crib.says(at:run 'status', 'its jobs: ', '0.05 ether', 'read the OCR3 configuration: ')
   at.calls.eth = test.failure('RB0701', 'the chain was stopped')
   crib.says(at:run 'status', 'the chain: ', 'Keystone boot')
 end)

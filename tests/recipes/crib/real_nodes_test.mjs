@@ -93,7 +93,7 @@ test('one DON commits rounds after the quick start, and after its jobs are repla
     await run([...contracts, '-p', 'fresh_contracts=true'], secondCall('eth.deploy'));
     assert.equal(await project.transactionCount(), sent + 3);
     assertRunning(await run(jobs, secondCall('chainlink.replace_job')));
-    await run(deleteJobs, (event) => event.type === 'step.finished' && /^delete the jobs on\/[^/]+$/.test(event.step));
+    await run(deleteJobs, (event) => event.type === 'step.finished' && /^delete jobs\/[^/]+$/.test(event.step));
     assertRunning(await run(jobs, secondCall('kubectl.rollout_restart')));
     assert.deepEqual(starts(), [2, 5, 5, 5, 5]);
     assertRunning(await run(STATUS));

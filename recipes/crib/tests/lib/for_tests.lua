@@ -256,7 +256,7 @@ local function options_of(at, params)
   end
   local payments = {} -- sent side by side, they may lie in other blocks after a crash
   for index, entry in ipairs(at.keys) do
-    payments[index] = ('steps.fund/%s.result'):format(entry.EthAddress)
+    payments[index] = ('steps.fund transmitters/%s.result'):format(entry.EthAddress)
   end
   return {
     params = params, files = changed_files(at), env = at.env, calls = calls, answers = at.answers,
