@@ -1,32 +1,24 @@
--- Deletes the OCR3 jobs of a keystone cluster: jobs for its contract, jobs with the names that 02_deploy_jobspecs uses,
--- and jobs selected by parameters. A job that no longer exists counts as deleted. A node needs a restart before it can
--- run another oracle job; 02_deploy_jobspecs performs or requests it.
+-- Deletes OCR3 jobs from the nodes of a keystone cluster. By default, these are the jobs for the cluster's contract,
+-- and those with the names that 02_deploy_jobspecs uses. With contracts, names or external_ids, it deletes only those.
+-- A node needs a restart before it can run another oracle job; 02_deploy_jobspecs performs or requests it.
 --
 --   runbook run recipes/crib/04_delete_ocr3_jobs -p namespace=crib-henry -p context=main-stage-cluster-crib
 
 local artefact = require 'artefact'
-local deployed = require 'deployed'
+local contracts = require 'contracts'
+local job_removal = require 'job_removal'
 local jobs = require 'jobs'
 local nodes = require 'nodes'
 local parameters = require 'parameters'
 
 local p = recipe {
   name = 'crib/04_delete_ocr3_jobs',
-  summary = 'Delete the OCR3 jobs of the cluster, by contract, name or external id',
-  params = parameters.of({
-    'namespace', 'chain_id', 'node_list', 'context', 'kubeconfig', 'artefacts',
-  }, {
+  summary = 'Delete the OCR3 jobs of the cluster, or only those selected by contract, name or external id',
+  params = parameters.of({ 'namespace', 'node_list', 'context', 'kubeconfig', 'artefacts' }, {
     chain_id = parameters.fixed_chain_id,
-    rpc_url = param.url {
-      required = false, may_change = true, help = 'ignored: this recipe does not contact the chain',
-    },
-    contracts = param.list { of = 'address', default = {}, help = 'addresses of additional contracts whose jobs should '
-      .. 'also be deleted' },
-    names = param.list {
-      default = { 'Keystone boot', 'Keystone', 'ocr3_bootstrap', 'ocr3_oracle' },
-      help = 'names of jobs to delete, regardless of their contract',
-    },
-    external_ids = param.list { default = {}, help = 'external ids of jobs to delete' },
+    contracts = param.list { of = 'address', required = false, help = 'delete only the jobs for these contracts' },
+    names = param.list { required = false, help = 'delete only the OCR3 jobs with these names' },
+    external_ids = param.list { required = false, help = 'delete only the jobs with these external ids' },
   }),
   needs = { kubectl = parameters.kubectl_for_nodes },
   lock = function(p)
@@ -34,27 +26,52 @@ local p = recipe {
   end,
 }
 
--- Neither the chain nor the contract need be there any more: the jobs are what is to go.
-local everybody = nodes.of(p)
-local known = step('list known OCR3 contracts', function()
-  local ours = {}
-  for _, contract in ipairs(deployed.known(p.chain_id, p.namespace)) do
-    ours[#ours + 1] = contract.kind == 'ocr3' and contract.address or nil
+local cluster = nodes.of(p)
+
+-- 1. Choose the jobs. This does not contact the chain, which may no longer exist.
+local addresses, names = p.contracts or {}, p.names or {}
+if not (p.contracts or p.names or p.external_ids) then
+  names = { 'Keystone boot', 'Keystone', 'ocr3_bootstrap', 'ocr3_oracle' }
+  addresses = step('list known OCR3 contracts', function()
+    local known = { (artefact.read(p.artefacts) or {}).ocr3 }
+    for _, record in pairs(contracts.known(p.chain_id, p.namespace)) do
+      known[#known + 1] = record.kind == 'ocr3' and record.address or nil
+    end
+    return known
+  end)
+end
+local has_address, has_id, has_name = jobs.set_of(addresses), jobs.set_of(p.external_ids or {}), {}
+for _, name in ipairs(names) do
+  has_name[name] = true
+end
+
+local function is_selected(job, node)
+  if has_id[job.external_id:lower()] then
+    return true
+  elseif job.type == 'offchainreporting2' or job.type == 'bootstrap' then
+    return has_address[(job.contract_id or ''):lower()] or has_name[job.name]
+  elseif p.names and has_name[job.name] then
+    fail {
+      ('the job "%s" on %s is a %s job, not an OCR3 job'):format(job.name, node.name, job.type),
+      hint = ('to delete it anyway, run this recipe again with -p external_ids=%s --restart'):format(job.external_id),
+      exit = 2,
+    }
   end
-  ours[#ours + 1] = (artefact.read(p.artefacts) or {}).ocr3
-  return ours
+end
+
+-- 2. Delete them. A node that is down does not hold up the others, and a resume retries only that node.
+local deleted = each('delete jobs', cluster, { key = 'name', jobs = 8, keep_going = true }, function(node)
+  local selected = step('list matching jobs', function() return job_removal.list(node, is_selected) end)
+  each('delete the job', selected, { key = 'id', on_replay = 'repeat' }, function(job)
+    if job_removal.prepare(node, job) then -- false if the job is already gone
+      nodes.api(node):delete_job { id = job.id }
+      log(('deleted job %s, %s'):format(job.id, job.name))
+    end
+  end)
+  return selected
 end)
-local contracts = jobs.set_of(p.contracts, known)
-local names, ids = jobs.set_of(p.names), jobs.set_of(p.external_ids)
 
-local function is_meant(job)
-  local is_ocr3 = job.type == 'offchainreporting2' or job.type == 'bootstrap'
-  return is_ocr3 and (contracts[(job.contract_id or ''):lower()] or names[(job.name or ''):lower()])
-    or ids[job.external_id]
-end
+-- 3. Check that none was created again in the meantime.
+step('check that the jobs are deleted', function() job_removal.check(cluster, is_selected) end)
 
-local deleted, count = jobs.delete(everybody, is_meant)
-if count == 0 then
-  log 'nothing to do: no matching jobs'
-end
-output { deleted = deleted, jobs_deleted = count }
+output(job_removal.summary(deleted))

@@ -4,8 +4,10 @@
 --   runbook run recipes/crib/05_capabilities_registry -p namespace=crib-henry -p context=main-stage-cluster-crib \
 --     -p registry_bytecode_file=CapabilitiesRegistry.bin
 
+local artefact = require 'artefact'
+local bytecode = require 'keystone_bytecode'
 local capability_ids = require 'capability_ids'
-local deployed = require 'deployed'
+local contracts = require 'contracts'
 local dons = require 'dons'
 local eth = require 'eth'
 local nodes = require 'nodes'
@@ -21,9 +23,7 @@ local p = recipe {
   }, {
     registry = param.address { required = false, help = 'address of an existing registry' },
     write_target = capability_ids.write_target_parameter(),
-    fresh_registry = param.boolean {
-      default = false, may_change = true, help = 'deploy a new registry even if one exists',
-    },
+    fresh_registry = param.boolean { default = false, help = 'deploy a new registry even if one exists' },
   }),
   needs = { kubectl = parameters.kubectl_for_nodes },
   lock = function(p)
@@ -32,23 +32,35 @@ local p = recipe {
 }
 
 local chain = eth.chain { url = p.rpc_url, key = p.key, chain_id = p.chain_id }
-local place = deployed.place(chain, p.namespace)
+local place = contracts.place(chain, p.namespace)
 local everybody = nodes.of(p)
 local known = dons.known(p, chain, place, everybody)
 
 local found = step('find the capabilities registry', { on_replay = 'repeat' }, function()
-  local named = p.registry and { path = 'the parameter registry', registry = p.registry }
-  local there = not p.fresh_registry and deployed.look_for(chain, place, 'registry', named) or nil
-  if not there then
-    deployed.check_bytecode(p, 'registry')
-  end
+  local named = p.registry and { path = 'the parameter registry', registry = p.registry } or artefact.read(p.artefacts)
+  local there = not p.fresh_registry and contracts.find_one(chain, place, 'registry', named) or nil
+  bytecode.check(p, chain, { registry = there }, { 'registry' })
   return { registry = there, dons = capability_ids.resolve(p, known or dons.KEYSTONE, chain, there and there.address) }
 end)
 known = found.dons
 local list = dons.of(known, everybody)
 
 local keys = dons.keys(list, dons.members(list), { chain_id = p.chain_id, bundles = p.ocr2_bundles })
-local contract = deployed.ensure(chain, place, 'registry', found.registry, p.registry_bytecode_file)
+
+local function write_address(address)
+  artefact.update(p.artefacts, contracts.address(place, p.artefacts, 'ocr3'), { registry = address })
+end
+if p.fresh_registry then
+  step('clear the registry record', function() contracts.forget(place.prefix, { 'registry' }) end)
+  step('remove the registry from deployed_contracts.json', { on_replay = 'repeat' }, function()
+    write_address(artefact.NONE)
+  end)
+end
+local contract = found.registry or step('deploy the capabilities registry', function()
+  return chain:deploy { name = contracts.name(place, 'registry'), artifact = bytecode.file(p, 'registry') }
+end)
+step('update deployed_contracts.json', { on_replay = 'repeat' }, function() write_address(contract.address) end)
+
 local wanted = registry.wanted(list, keys, { admin = chain.sender, name = p.operator })
 local told = registry.fill(chain, contract.address, wanted)
 

@@ -4,8 +4,12 @@
 --   runbook run recipes/crib/06_deploy_workflows -p namespace=crib-henry -p context=main-stage-cluster-crib \
 --     -p target_address=0x…
 
+local contracts = require 'contracts'
+local dons = require 'dons'
+local eth = require 'eth'
+local job_errors = require 'job_errors'
+local nodes = require 'nodes'
 local parameters = require 'parameters'
-local workflow_stage = require 'workflow_stage'
 local workflows = require 'workflows'
 
 local own = workflows.parameters()
@@ -30,4 +34,19 @@ local p = recipe {
   end,
 }
 
-output(workflow_stage(p))
+local chain = eth.chain { url = p.rpc_url, chain_id = p.chain_id }
+local place = contracts.place(chain, p.namespace)
+local cluster = nodes.of(p)
+local groups = dons.known(p, chain, place, cluster)
+local answering, unreachable = nodes.answering(dons.workflow_nodes(groups, cluster))
+local first_era = p.era == '2024-06' or not p.era and step('detect the contract version', function()
+  return contracts.is_first_era(chain, place, p.artefacts)
+end)
+
+local put = workflows.put(place, answering, workflows.text(p, place, first_era, groups))
+nodes.require_all(unreachable, 'the workflow for that node is still pending')
+
+if put.written == 0 then
+  log 'nothing to do: every node has the workflow'
+end
+output { jobs = put.jobs, jobs_written = put.written, nodes_with_problems = #job_errors.check(answering, 'workflow') }

@@ -3,17 +3,22 @@
 --
 --   runbook run recipes/crib/deploy -p namespace=crib-henry -p context=main-stage-cluster-crib -p image_tag=v2.18.0
 
-local deployed = require 'deployed'
+local artefact = require 'artefact'
+local contracts = require 'contracts'
 local deployment = require 'deployment'
 local logins = require 'logins'
 local parameters = require 'parameters'
+local state = require 'state'
 
 local own = deployment.parameters { stored = true }
 own.context = param.string { help = 'kube context of the cluster' }
 own.clean = param.boolean {
   default = false,
-  help = 'deploy from scratch, without the stored overrides. This can destroy funded node keys without asking. New '
-    .. 'contracts are deployed the next time you run the 01_deploy_contracts or provision recipe',
+  help = 'deploy from scratch, without the stored overrides. New contracts are deployed the next time you run the '
+    .. '01_deploy_contracts or provision recipe',
+}
+own.initial_overrides = param.path {
+  required = false, help = 'generated overrides file to use only if the namespace has none yet',
 }
 
 local p = recipe {
@@ -34,11 +39,18 @@ p = deployment.with_stored_settings(to, p)
 deployment.check(to.project, p.overrides)
 logins.check(p)
 deployment.check_overrides(p.overrides, p.namespace)
-local result = deployment.deploy(to, p, { clean = p.clean, overrides = p.overrides })
+local result = deployment.deploy(to, p, {
+  clean = p.clean, overrides = p.overrides, first_overrides = p.initial_overrides,
+})
 -- Not before: if the cluster cannot be deployed, the old one still works with them.
 if p.clean then
   step('clear the contract records', { on_replay = 'repeat' }, function()
-    return deployed.forget(p.chain_id, p.namespace, p.artefacts)
+    for key, record in pairs(contracts.known(p.chain_id, p.namespace)) do
+      local prefix = key:sub(1, -#record.kind - 1)
+      contracts.forget(prefix, { record.kind })
+      state.put(prefix .. 'dons', false)
+    end
   end)
+  step('remove deployed_contracts.json', function() artefact.remove(p.artefacts) end)
 end
 output(result)

@@ -4,7 +4,6 @@
 --   runbook run recipes/crib/fresh -p namespace=crib-henry -p new_namespace=crib-henry-2 \
 --     -p context=main-stage-cluster-crib
 
-local deployed = require 'deployed'
 local deployment = require 'deployment'
 local lifetime = require 'lifetime'
 local logins = require 'logins'
@@ -38,11 +37,14 @@ deployment.check_overrides(p.overrides, new_namespace)
 step('check the new namespace TTL', function()
   return lifetime.choose(p, {})
 end)
-local lost = removal.of(p, old, new_namespace)
-local new = deployment.at(p, new_namespace)
-step('clear the contract records', { on_replay = 'repeat' }, function()
-  return deployed.forget(p.chain_id, new_namespace, p.artefacts)
-end)
-local result = deployment.deploy(new, p, { clean = true, overrides = p.overrides })
-result.lost = lost
-output(result)
+
+local purged = run_recipe('purge.lua', parameters.pass(p, { new_namespace = new_namespace }, {
+  'namespace', 'any_namespace', 'context', 'kubeconfig', 'rpc_url', 'chain_id', 'devspace_folder', 'node_list',
+  'return_to',
+}), { name = 'purge' })
+
+local pods = run_recipe('deploy.lua', parameters.pass(p, { namespace = new_namespace, clean = true }, parameters.PODS, {
+  'image_tag', 'overrides',
+}), { name = 'pods' })
+pods.lost = purged.lost
+output(pods)

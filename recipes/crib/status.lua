@@ -6,8 +6,8 @@
 
 local balances = require 'balances'
 local consensus = require 'consensus'
+local contracts = require 'contracts'
 local data = require 'data'
-local deployed = require 'deployed'
 local deployment = require 'deployment'
 local eth = require 'eth'
 local inspection = require 'inspection'
@@ -70,7 +70,7 @@ local on_chain = {}
 local chain, place
 tolerant(problems, 'the chain', function()
   chain = eth.chain { url = p.rpc_url, chain_id = p.chain_id, patience = '10s' }
-  place = deployed.place(chain, p.namespace)
+  place = contracts.place(chain, p.namespace)
 end)
 if place then
   on_chain.balances = look('read balances', function(unknown)
@@ -83,7 +83,7 @@ if place then
     return inspection.reports(p, chain, place)
   end)
   on_chain.consensus = look('check consensus', function(found)
-    local contract = deployed.address(place, p.artefacts, 'ocr3')
+    local contract = contracts.address(place, p.artefacts, 'ocr3')
     if contract and #list > 0 then
       local result = consensus.measure(list, contract, p.consensus_timeout)
       for index, problem in ipairs(result.problems) do

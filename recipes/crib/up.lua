@@ -5,26 +5,22 @@
 --   runbook run recipes/crib/up -p namespace=crib-henry -p context=main-stage-cluster-crib -p image_tag=v2.18.0 \
 --     -p ocr3_bytecode_file=OCR3Capability.bin -p forwarder_bytecode_file=KeystoneForwarder.bin
 
+local bytecode = require 'keystone_bytecode'
 local capability_ids = require 'capability_ids'
+local configuration = require 'configuration'
 local connections = require 'connections'
 local consensus = require 'consensus'
-local contract_steps = require 'contract_steps'
-local deployed = require 'deployed'
+local contracts = require 'contracts'
 local deployment = require 'deployment'
 local dons = require 'dons'
-local dons_stage = require 'dons_stage'
 local eth = require 'eth'
+local fs = require 'fs'
 local job_errors = require 'job_errors'
-local job_steps = require 'job_steps'
-local logins = require 'logins'
+local layers = require 'override_layers'
 local nodes = require 'nodes'
-local ocr3_settings = require 'ocr3_settings'
-local override_steps = require 'override_steps'
-local overrides = require 'overrides'
-local overrides_file = require 'overrides_file'
 local parameters = require 'parameters'
+local releases = require 'releases'
 local reports = require 'reports'
-local workflow_stage = require 'workflow_stage'
 local workflows = require 'workflows'
 
 local own = workflows.parameters()
@@ -67,20 +63,7 @@ local p = recipe {
   end,
 }
 
---- The parameters, and what a stage is told beside them.
-local function with(more)
-  return setmetatable(more, { __index = p })
-end
-
---- What a stage gives out; its steps are named after it.
-local function stage(name, act)
-  local result
-  group(name, function()
-    result = act()
-  end)
-  return result
-end
-
+-- 1. Check the inputs of all stages before the pods are deployed.
 local receiver = not p.target_address and not p.workflow
 local late = p.era == 'late' or p.dons ~= nil
 local chain = eth.chain { url = p.rpc_url, chain_id = p.chain_id }
@@ -89,19 +72,17 @@ if not late and not p.workflow then
 end
 local to = deployment.at(p)
 deployment.check(to.project, late and 'crib-postprovision.yaml' or 'crib-cluster-overrides.yaml')
-logins.check(p)
-deployment.check_overrides(p.overrides, p.namespace)
 if p.workflow then
   workflows.text(p, {}) -- rejects an invalid file
 end
 step('check the input files', { on_replay = 'reuse' }, function()
-  ocr3_settings.read(p.ocr_config)
-  if #deployed.known(p.chain_id, p.namespace) > 0 then
-    return -- existing contracts need no bytecode
+  configuration.read_file(p.ocr_config)
+  if p.overrides then
+    layers.check_no_toml(fs.text(p.overrides))
   end
   for _, kind in ipairs { 'ocr3', 'forwarder', late and 'registry' or nil } do
     if p[kind .. '_bytecode_file'] then
-      deployed.check_bytecode(p, kind)
+      bytecode.file(p, kind)
     end
   end
 end)
@@ -113,56 +94,67 @@ local function latest_block()
   end)
 end
 
-local pods = stage('pods', function()
-  local first = late and overrides_file(p.artefacts .. '/crib-preprovision.yaml', function()
-    return overrides.late_pre { dons = dons.sizes(p.dons) }
-  end).path or nil
-  return deployment.deploy(to, p, { overrides = p.overrides, first_overrides = first })
-end)
+-- 2. Deploy the pods.
+local pods = run_recipe('deploy.lua', parameters.pass(p, {
+  initial_overrides = late
+    and run_recipe('preprovision.lua', { dons = p.dons, artefacts = p.artefacts }, { name = 'preprovision' }).overrides
+    or nil,
+}, parameters.PODS, { 'namespace', 'image_tag', 'overrides' }), { name = 'pods' })
+
 -- A namespace that was provisioned before keeps its DONs.
 local list
 if late then
-  list = dons.known(p, chain, deployed.place(chain, p.namespace), nodes.of(p), { check_file = true }) or dons.KEYSTONE
+  list = dons.known(p, chain, contracts.place(chain, p.namespace), nodes.of(p), { check_file = true }) or dons.KEYSTONE
 end
 connections.check_ports(to.cluster, {
   namespace = p.namespace, p2p_port = p.p2p_port, capabilities_port = p.capabilities_port,
   dons = list and dons.sizes(list),
 })
 
+step('check the Chainlink version', { retry = { attempts = 8, initial = '1s', on = { 'RB3401' } } }, function()
+  releases.check_overrides(nodes.read(p, to.cluster)[1])
+end)
+
+-- 3. Deploy the contracts and the jobs, and redeploy the pods with the contract addresses.
+local function with(values, ...)
+  return parameters.pass(p, values, parameters.CLUSTER, ...)
+end
 local ocr3, forwarder, since
 local config_logs = { chain_id = p.chain_id }
 local expects_report = p.workflow ~= nil
 if late then
-  local provisioned = stage('provision', function()
-    return dons_stage(with { receiver = receiver, known_dons = list, skip_checks = true })
-  end)
+  local provisioned = run_recipe('provision.lua', with({ receiver = receiver, consensus_timeout = '0s' },
+    parameters.CONTRACTS, parameters.WORKFLOW, {
+      'dons', 'operator', 'p2p_port', 'capabilities_port', 'registry_bytecode_file', 'registry_bytecode_sha256',
+      'verifier_bytecode_file', 'verifier_bytecode_sha256', 'verifier_proxy_bytecode_file',
+      'verifier_proxy_bytecode_sha256',
+    }), { name = 'provision' })
   ocr3, forwarder = provisioned.contracts.ocr3, provisioned.contracts.forwarder
   config_logs.block = provisioned.set_config_block
   if capability_ids.trigger(list) and provisioned.contracts.verifier then
     expects_report = true
   end
   since = latest_block()
-  stage('pods with overrides', function()
-    return deployment.deploy(to, p, { overrides = provisioned.overrides, keep_image = true })
-  end)
+  local image_tag = p.image_tag or step('read the image tag', function() return deployment.look(to).image_tag end)
+  run_recipe('deploy.lua', parameters.pass(p, { overrides = provisioned.overrides, image_tag = image_tag },
+    parameters.PODS, { 'namespace' }), { name = 'pods with overrides' })
 else
-  local contracts = stage('contracts', function()
-    return contract_steps.run_all(with { set_forwarder_config = true, receiver = receiver })
-  end)
-  ocr3, forwarder = contracts.ocr3_contract, contracts.forwarder_contract
-  local jobs = stage('jobs', function()
-    return job_steps.run_all(p)
-  end)
-  config_logs.block = jobs.from_block
-  stage('overrides', function()
-    return override_steps.run_all(with { redeploy = true, outpath = p.artefacts })
-  end)
+  local deployed = run_recipe('01_deploy_contracts.lua',
+    with({ era = p.era, receiver = receiver }, parameters.CONTRACTS), { name = 'contracts' })
+  ocr3, forwarder = deployed.ocr3_contract, deployed.forwarder_contract
+  config_logs.block = deployed.set_config_block
+  run_recipe('02_deploy_jobspecs.lua',
+    with({ era = p.era, consensus_timeout = '0s' }, { 'ocr2_bundles', 'p2p_port' }), { name = 'jobs' })
+  run_recipe('03_gen_crib.lua', with({
+    era = p.era, redeploy = true, outpath = p.artefacts, consensus_timeout = '0s',
+  }, {
+    'any_namespace', 'ocr2_bundles', 'devspace_folder', 'capabilities_port', 'usual_ttl', 'image_tag', 'pod_timeout',
+  }), { name = 'overrides' })
   since = latest_block()
-  stage('workflow', function()
-    return workflow_stage(p)
-  end)
+  run_recipe('06_deploy_workflows.lua', with({ era = p.era }, parameters.WORKFLOW), { name = 'workflow' })
 end
 
+-- 4. Wait until the DON commits rounds and, if the workflow has a trigger, for the first report.
 local everybody = nodes.of(p)
 local members = dons.that_run_workflows(list, everybody)
 connections.check_chain(chain, nodes.taking_part(members, false), { chain_id = p.chain_id, timeout = p.report_timeout })
@@ -171,8 +163,9 @@ local nodes_with_errors = job_errors.check(list and dons.members(dons.of(list, e
 local first_report = expects_report
   and reports.wait(chain, { forwarder = forwarder, since = since, timeout = p.report_timeout }) or nil
 -- The first check may be from an earlier session.
-local consensus_state = stage('final check', function()
-  return consensus.wait(members, ocr3, p.consensus_timeout)
+local consensus_state
+group('final check', function()
+  consensus_state = consensus.wait(members, ocr3, p.consensus_timeout)
 end)
 output {
   nodes = pods.nodes,

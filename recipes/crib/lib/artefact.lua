@@ -3,9 +3,12 @@
 local fs = require 'fs'
 local json = require 'json'
 
-local artefact = {}
-
 local ZERO = '0x' .. ('0'):rep(40)
+
+local artefact = {
+  --- The address that the file has for a contract that does not exist.
+  NONE = ZERO,
+}
 
 local NAMES = {
   ocr3 = 'ocrContract',
@@ -81,6 +84,21 @@ function artefact.write(folder, contracts, block)
     text = text .. (',"ReportReceiver":"%s"'):format(contracts.receiver)
   end
   return fs.write(path_in(folder), '{' .. text .. '}', { mode = '0600', parents = true }).path
+end
+
+--- Changes some addresses in the file, if it is the file of this OCR3 contract. For the body of a step.
+--- @param folder string
+--- @param ocr3? string
+--- @param changes table<string, string> addresses by kind
+function artefact.update(folder, ocr3, changes)
+  local file = artefact.read(folder)
+  if ocr3 and file and (file.ocr3 or ''):lower() == ocr3:lower() then
+    local contracts = { ocr3 = file.ocr3, forwarder = file.forwarder }
+    for kind, changed in pairs(changes) do
+      contracts[kind] = changed
+    end
+    artefact.write(folder, contracts, json.decode(fs.text(file.path)).setConfigTxBlock or 0)
+  end
 end
 
 --- Removes the file, for the body of a step.

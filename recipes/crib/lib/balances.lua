@@ -1,7 +1,7 @@
 -- What a cluster has on the chain: the accounts of its nodes, and those that its OCR3 contracts know.
 
 local bytecode = require 'keystone_bytecode'
-local deployed = require 'deployed'
+local contracts = require 'contracts'
 local eth = require 'eth'
 local jsonrpc = require 'jsonrpc'
 local nodes = require 'nodes'
@@ -64,8 +64,8 @@ function balances.look(p, list, unknown)
         return accounts_of(node, p.chain_id)
       end))
     end
-    for _, contract in ipairs(deployed.known(chain.chain_id, p.namespace)) do
-      if contract.kind == 'ocr3' and not contract.expected then
+    for _, contract in pairs(contracts.known(chain.chain_id, p.namespace)) do
+      if contract.kind == 'ocr3' and not contract.pending then
         add(addresses, tolerant(unknown, 'the OCR3 contract', function()
           return transmitters_of(options, contract.address)
         end))

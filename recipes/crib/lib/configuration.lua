@@ -1,101 +1,163 @@
--- The configuration of an OCR3 contract on its chain, and whether ours is to be sent.
+-- The OCR3 configuration: the one that ocr_config.json asks for, and the one on the chain. Call these functions in a
+-- step.
 
 local bytecode = require 'keystone_bytecode'
-local bytes_or_addresses = { [true] = 'bytes[]', [false] = 'address[]' }
+local fs = require 'fs'
+local json = require 'json'
 local ocr3 = require 'ocr3'
+local ocr3_check = require 'ocr3_check'
+local process = require 'process'
+local secrets = require 'ocr3_secrets'
 
 local configuration = {}
 
+local SIGNER_TYPES = { ['2024-06'] = 'address[]', ['2024-10'] = 'bytes[]' }
 local DETAILS = 'latestConfigDetails() returns (uint32 configCount, uint32 blockNumber, bytes32 configDigest)'
 local CONFIG_SET = 'ConfigSet(uint32 previousConfigBlockNumber, bytes32 configDigest, uint64 configCount, %s signers, '
   .. 'address[] transmitters, uint8 f, bytes onchainConfig, uint64 offchainConfigVersion, bytes offchainConfig)'
 local SET_CONFIG = 'function setConfig(%s signers, address[] transmitters, uint8 f, bytes onchainConfig, '
   .. 'uint64 offchainConfigVersion, bytes offchainConfig)'
-local INVALID_CONFIG = 'error InvalidConfig(string message)'
 
---- @param hint string with %s for the contract's era
-local function check_era(chain, contract, multichain, hint)
-  local era = bytecode.era(chain:code(contract), 'ocr3')
-  if era and (era == '2024-10') ~= multichain then
-    fail {
-      ('%s is an OCR3 contract of era %s, but this run is for another era'):format(contract, era),
-      hint = hint:format(era),
-    }
-  end
+--- The parameters that determine a configuration.
+--- @class crib.ConfigurationParameters
+--- @field chain_id integer
+--- @field era '2024-06'|'2024-10'
+--- @field ocr_config string
+--- @field ocr_seed? string
+--- @field key? string
+
+--- Returns the ABI of setConfig, which plans and error messages use.
+--- @param era string
+--- @return string[]
+function configuration.abi(era)
+  return { SET_CONFIG:format(SIGNER_TYPES[era]), 'error InvalidConfig(string message)' }
 end
 
---- What is on chain, for the body of a step.
---- @return table { count, block, digest, set = arguments of the event }; count = 0 and no more where nothing was set
-function configuration.on_chain(chain, contract, multichain)
-  local details = chain:call { DETAILS, to = contract }
-  local count, block = bigint(details.configCount):to_number(), bigint(details.blockNumber):to_number()
-  if count == 0 then
-    return { count = 0 }
-  end
-  local logs = chain:logs {
-    CONFIG_SET:format(bytes_or_addresses[multichain]),
-    address = contract, from_block = block, to_block = block,
-  }
-  if #logs == 0 then
-    check_era(chain, contract, multichain, 'runbook resume -p era=%s')
+--- Reads ocr_config.json, and rejects unknown and missing keys.
+--- @param path string
+--- @return table settings
+function configuration.read_file(path)
+  if not fs.exists(path) then
     fail {
-      ('%s was configured in block %d, but the RPC node has no log of that event'):format(contract, block),
+      ('the OCR3 configuration %s does not exist'):format(path),
+      hint = ('to start with the shipped one, copy it and resume: cp %s %s'):format(
+        process.quote(recipe_file 'templates/ocr_config.json'), process.quote(path)),
+      exit = 2,
+    }
+  end
+  local is_json, settings = pcall(json.decode, fs.text(path))
+  if not is_json then
+    fail {
+      ('%s is not valid JSON: %s'):format(path, settings.message), hint = 'correct the file, then resume', exit = 2,
+    }
+  elseif type(settings) ~= 'table' or type(settings.OracleConfig or settings) ~= 'table' then
+    fail { path .. ' is not a JSON object', hint = 'expected { "OracleConfig": { … } }', exit = 2 }
+  end
+  ocr3_check.keys(path, settings)
+  return settings
+end
+
+--- Reads ocr_config.json, and rejects a configuration that these nodes would not accept.
+--- @param p crib.ConfigurationParameters
+--- @param oracles table[] the nodes' public keys
+--- @return table settings
+function configuration.read_valid_file(p, oracles)
+  local settings = configuration.read_file(p.ocr_config)
+  for _, note in ipairs(ocr3.check { config = settings, nodes = oracles, multichain = p.era ~= '2024-06' }) do
+    log(note)
+  end
+  return settings
+end
+
+--- @param p crib.ConfigurationParameters
+--- @param settings table the contents of ocr_config.json
+--- @param oracles table[] the nodes' public keys
+--- @param contract string
+--- @return table wanted the result of ocr3.set_config
+function configuration.wanted(p, settings, oracles, contract)
+  local derived = secrets.of(p, contract)
+  return ocr3.set_config {
+    nodes = oracles, config = settings, multichain = p.era ~= '2024-06',
+    shared_secret = derived.shared_secret, ephemeral_key = derived.ephemeral_key,
+  }
+end
+
+--- Returns the last ConfigSet event of a block. Fails if the RPC node no longer has it.
+--- @param chain eth.Chain
+--- @param filter table the options of chain:logs, without the blocks
+--- @param block integer
+--- @return table arguments
+function configuration.event(chain, filter, block)
+  filter.from_block, filter.to_block = block, block
+  local logs = chain:logs(filter)
+  if #logs == 0 then
+    fail {
+      ('%s was configured in block %d, but the RPC node has no log of that event'):format(filter.address, block),
       hint = 'use an RPC node that still has the logs of that block: runbook resume -p rpc_url=URL',
     }
   end
-  return { count = count, block = block, digest = details.configDigest, set = logs[#logs].arguments }
+  return logs[#logs].arguments
 end
 
-local function digest_of(options, count)
-  return ocr3.config_digest {
-    chain_id = options.chain_id,
-    contract = options.contract,
-    config_count = count,
-    set_config = options.set_config,
-    multichain = options.multichain,
+--- @param chain eth.Chain
+--- @param contract string
+--- @param era string
+--- @return { block?: integer, set?: table } live `set` has the event's arguments; empty without a configuration
+function configuration.on_chain(chain, contract, era)
+  bytecode.check_era(chain:code(contract), contract, era)
+  local details = chain:call { DETAILS, to = contract }
+  if bigint(details.configCount) == 0 then
+    return {}
+  end
+  local block = bigint(details.blockNumber):to_number()
+  local filter = { CONFIG_SET:format(SIGNER_TYPES[era]), address = contract }
+  return { block = block, set = configuration.event(chain, filter, block) }
+end
+
+--- @param live table the result of configuration.on_chain
+--- @param changes string[] the result of secrets.changes
+--- @return string
+function configuration.describe(live, changes)
+  if not live.set then
+    return 'the contract has no configuration yet'
+  end
+  return ('the configuration from block %d %s'):format(live.block,
+    changes[1] and 'differs in ' .. table.concat(changes, ', ') or 'is up to date')
+end
+
+--- Compares ocr_config.json with the contract. Fails if setConfig would replace a secret that it must keep.
+--- @param p crib.ConfigurationParameters
+--- @param chain eth.Chain
+--- @param contract string
+--- @param oracles table[] the nodes' public keys
+--- @return { differs: boolean, text: string, settings: table, f: integer, block?: integer }
+function configuration.compare(p, chain, contract, oracles)
+  local settings = configuration.read_valid_file(p, oracles)
+  local wanted = configuration.wanted(p, settings, oracles, contract)
+  local live = configuration.on_chain(chain, contract, p.era)
+  return {
+    differs = secrets.must_send(p, contract, wanted, live.set),
+    text = configuration.describe(live, live.set and secrets.changes(p, contract, wanted, live.set) or {}),
+    settings = settings, f = wanted.f, block = live.block,
   }
 end
 
---- Whether the configuration on chain will do.
---- @param options table on_chain, set_config (of ocr3.set_config), chain_id, contract, multichain
---- @return table { send = true or false, why = a sentence }
-function configuration.compare(options)
-  local on_chain = options.on_chain
-  if on_chain.count == 0 then
-    return { send = true, why = 'the contract has no configuration yet' }
-  elseif digest_of(options, on_chain.count) == on_chain.digest then
-    return { send = false, why = ('the configuration from block %d is up to date'):format(on_chain.block) }
-  end
-  local difference = ocr3.difference(options.set_config, on_chain.set)
-  local fields = table.concat(difference.fields, ', ')
-  if difference.kept then
-    return {
-      send = false,
-      why = ('keeping the configuration from block %d: only %s differs, and every node can decrypt either value')
-        :format(on_chain.block, fields),
-    }
-  end
-  return { send = true, why = ('the configuration from block %d differs in %s'):format(on_chain.block, fields) }
-end
-
---- Sends our configuration, for the body of a step.
---- @param options table as those of compare
---- @return table { count, block, digest, set }
-function configuration.send(chain, options)
-  -- The keys were read for this run's era, so a resume cannot change it any more.
-  check_era(chain, options.contract, options.multichain,
-    'run "runbook cancel @last", then crib/01_deploy_contracts with -p era=%s')
-  local abi = { SET_CONFIG:format(bytes_or_addresses[options.multichain]), INVALID_CONFIG } -- for plans and errors
-  chain:send { to = options.contract, data = options.set_config.calldata, abi = abi }
-  local on_chain = configuration.on_chain(chain, options.contract, options.multichain)
-  if on_chain.count == 0 or digest_of(options, on_chain.count) ~= on_chain.digest then
+--- Fails if the contract does not have this configuration, because someone else has configured it, or because the
+--- nodes or the seed have changed between two sessions.
+--- @param p crib.ConfigurationParameters
+--- @param chain eth.Chain
+--- @param contract string
+--- @param wanted table the result of configuration.wanted
+function configuration.verify(p, chain, contract, wanted)
+  local live = configuration.on_chain(chain, contract, p.era)
+  local changes = live.set and secrets.changes(p, contract, wanted, live.set) or {}
+  if not live.set or changes[1] then
     fail {
-      ('the configuration of %s differs from the one that was just sent'):format(options.contract),
-      hint = 'another user or process is also configuring the contract. Stop it, run "runbook cancel @last", and run '
-        .. 'this recipe again',
+      ('%s does not have the requested configuration: %s'):format(contract, configuration.describe(live, changes)),
+      hint = 'the nodes, the seed or the contract have changed during this run. To apply the current values, run this '
+        .. 'recipe again with --restart, and without fresh_contracts',
     }
   end
-  return on_chain
 end
 
 return configuration

@@ -157,13 +157,17 @@ function consensus.measure(list, contract, timeout, logs)
   return result
 end
 
---- Measures in a step, and logs the problems. A restart that cannot be verified is requested only once.
+--- Measures in a step unless the timeout is 0, and logs the problems.
+--- A restart that cannot be verified is requested only once.
 --- @param list table[] the nodes of the DON
 --- @param contract string the OCR3 contract
 --- @param timeout string
 --- @param logs? crib.ConfigurationLogs to replay on oracles without a round
 --- @return crib.Consensus
 function consensus.check(list, contract, timeout, logs)
+  if time.duration(timeout) == 0 then
+    return { state = 'not checked', problems = {}, nodes = {} }
+  end
   local checked = step('check consensus', { on_replay = 'repeat' }, function()
     local result, unverifiable = consensus.measure(list, contract, timeout, logs), {}
     for _, node in ipairs(nodes.taking_part(list, false)) do

@@ -347,11 +347,7 @@ function deployment.deploy(to, p, options)
     for name, value in pairs(settings) do
       variables[name] = value
     end
-    if options.clean then
-      key_loss.warn(to, current, text)
-    else
-      key_loss.confirm(to, current, text)
-    end
+    key_loss.confirm(to, current, text)
     pod_configuration.observe(to.cluster, before.nodes)
     log 'note: this may create paid resources, and has not been tested on AWS'
     return key_loss.track(to, current, text, function()

@@ -3,8 +3,8 @@
 --       capabilities = { { id, type }, … } }
 
 local artefact = require 'artefact'
+local contracts = require 'contracts'
 local data = require 'data'
-local deployed = require 'deployed'
 local jobs = require 'jobs'
 local node_keys = require 'node_keys'
 local nodes = require 'nodes'
@@ -323,14 +323,14 @@ function dons.known(p, chain, place, everybody, options)
     end
     local file = artefact.read(p.artefacts)
     if options and options.check_file and file and (file.unreadable or file.ocr3) then
-      deployed.look(chain, place, p.artefacts, everybody)
+      contracts.find(chain, place, p.artefacts, everybody, { 'ocr3', 'forwarder' })
     end
     if file and file.registry and chain:code(file.registry:lower()) == '0x' then
       return nil -- of another chain: not ours
     end
-    local contract = deployed.look_for(chain, place, 'registry', file)
+    local contract = contracts.find_one(chain, place, 'registry', file)
     local list = contract and of_registry(require('registry').read(chain, contract.address), everybody) or {}
-    if #list == 0 and not deployed.is_known(place, file) then
+    if #list == 0 and not contracts.has_history(place) and not (file and file.ocr3) then
       check_jobs(p.artefacts, everybody)
     end
     return #list > 0 and list or nil

@@ -1,14 +1,12 @@
 -- Keeps a resumed run from paying or authorizing lost keys. A node creates new keys when its database is replaced,
 -- which its peer ID shows.
 
-local _, handles = ...
-
 local nodes = require 'nodes'
 
-local identities = {
-  RESTART_HINT = 'run "runbook cancel @last", and start again without fresh_contracts, which keeps the contracts. '
-    .. 'If you run the numbered recipes, begin with crib/01_deploy_contracts',
-}
+local identities = {}
+
+local RESTART_HINT = 'run "runbook cancel @last", and start again without fresh_contracts, which keeps the contracts. '
+  .. 'If you run the numbered recipes, begin with crib/01_deploy_contracts'
 
 --- @type table<string, table> the nodes by peer ID
 local recorded = {}
@@ -38,13 +36,12 @@ local function verify_node(node, peer_id)
   local is_read, result = pcall(has_peer_id, node, peer_id)
   if not is_read then -- an outage of one node does not hold up the work for the others
     local problem = result --[[@as table]]
-    handles.warn('keys of ' .. node.name,
-      ('cannot check that %s still has the keys that this run has read: %s'):format(node.name, problem.message))
+    log(('cannot check that %s still has the keys that this run has read: %s'):format(node.name, problem.message))
   elseif not result then
     fail { -- the error of a loop repeats the message, but not the hint
       ('%s no longer has the keys that this run has read (peer ID %s). If its database was replaced, cancel the run '
         .. 'and start again'):format(node.name, peer_id),
-      hint = identities.RESTART_HINT,
+      hint = RESTART_HINT,
       exit = 12,
     }
   end

@@ -1,13 +1,13 @@
 -- How a cluster is: for the bodies of steps, which change nothing.
 
 local configuration = require 'configuration'
+local contracts = require 'contracts'
 local data = require 'data'
-local deployed = require 'deployed'
 local jobs = require 'jobs'
 local node_keys = require 'node_keys'
 local nodes = require 'nodes'
-local ocr3_settings = require 'ocr3_settings'
 local reports = require 'reports'
+local secrets = require 'ocr3_secrets'
 local tolerant = require 'tolerant'
 
 local inspection = {}
@@ -47,38 +47,33 @@ end
 --- @param list table nodes
 --- @return string a sentence
 function inspection.configuration(p, chain, place, list)
-  local contract = deployed.address(place, p.artefacts, 'ocr3')
+  local contract = contracts.address(place, p.artefacts, 'ocr3')
   if not contract then
     return ('this project has no record of an OCR3 contract for %s'):format(place.namespace)
   end
-  local multichain = not deployed.is_first_era(chain, place, p.artefacts)
-  local on_chain = configuration.on_chain(chain, contract, multichain)
+  local era = contracts.is_first_era(chain, place, p.artefacts) and '2024-06' or '2024-10'
+  local live = configuration.on_chain(chain, contract, era)
   local part, keys = oracles(list, contract), {}
-  if on_chain.count == 0 or #part == 0 then
-    return on_chain.count == 0 and 'the contract has no configuration yet' or 'no node has a job for the contract'
+  if not live.set or #part == 0 then
+    return live.set and 'no node has a job for the contract' or 'the contract has no configuration yet'
   end
   for index, node in ipairs(part) do
     keys[index] = node_keys.look(node, {
-      chain_id = p.chain_id, multichain = multichain, contract = contract, signers = on_chain.set.signers,
+      chain_id = p.chain_id, multichain = era ~= '2024-06', contract = contract, signers = live.set.signers,
       bundles = p.ocr2_bundles,
     })
   end
-  return configuration.compare({
-    on_chain = on_chain,
-    set_config = ocr3_settings.set_config(p, ocr3_settings.read(p.ocr_config), keys, {
-      multichain = multichain, contract = contract,
-    }),
-    chain_id = p.chain_id,
-    contract = contract,
-    multichain = multichain,
-  }).why
+  -- Without the seed or the deployer's key, any private secret counts as up to date.
+  local inputs = { chain_id = p.chain_id, era = era, ocr_seed = p.ocr_seed, key = '00' }
+  local wanted = configuration.wanted(inputs, configuration.read_file(p.ocr_config), keys, contract)
+  return configuration.describe(live, secrets.changes(inputs, contract, wanted, live.set))
 end
 
 --- Whether reports have arrived in the last blocks.
 --- @param p table parameters artefacts, blocks
 --- @return string a sentence
 function inspection.reports(p, chain, place)
-  local forwarder = deployed.address(place, p.artefacts, 'forwarder')
+  local forwarder = contracts.address(place, p.artefacts, 'forwarder')
   if not forwarder then
     return ('this project has no record of a forwarder for %s'):format(place.namespace)
   end

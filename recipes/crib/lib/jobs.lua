@@ -1,8 +1,6 @@
 -- One job on one node, whatever was there before: found by its id, which holds the hash of its text; else what has its
 -- name, or its type and contract, is replaced; else it is created.
 
-local _, handles = ...
-
 local at_every_start = require 'at_every_start'
 local data = require 'data'
 local nodes = require 'nodes'
@@ -249,76 +247,6 @@ function jobs.contracts(list)
     answered = answered + (there and 1 or 0)
   end
   return counts, answered
-end
-
---- @return table[] jobs the node's jobs that `is_meant` selects, as { id, name }
-local function matching_jobs(node, is_meant)
-  local found = data.array {}
-  for _, job in ipairs(nodes.api(node):jobs()) do
-    found[#found + 1] = is_meant(job) and { id = job.id, name = job.name or job.external_id } or nil
-  end
-  return found
-end
-
---- Reports matching jobs, such as those that were created between two sessions. For the body of a step.
-local function check_deleted(list, is_meant)
-  local remaining = {}
-  for _, node in ipairs(list) do
-    local found = nodes.if_it_answers(function()
-      return matching_jobs(node, is_meant)
-    end)
-    if not found then
-      handles.warn('jobs of ' .. node.name, node.name .. ' is unreachable, so its jobs were not checked again')
-    end
-    for _, job in ipairs(found or {}) do
-      table.insert(remaining, ('%s on %s'):format(job.name, node.name))
-    end
-  end
-  if #remaining > 0 then
-    fail {
-      'matching jobs still exist: ' .. table.concat(remaining, ', '),
-      hint = "to delete them, run: runbook resume --rerun 'delete jobs'",
-    }
-  end
-end
-
---- Deletes jobs on all nodes, a step for each node. One that is gone already is done.
---- @param list table nodes
---- @param is_meant function of a job, as chainlink.jobs has it
---- @return table names of what was deleted by name of the node
---- @return number how many
-function jobs.delete(list, is_meant)
-  local restarts = require 'restarts'
-  local deleted = each('delete jobs', list, CONVERGE_NODES, function(node)
-    local api, gone = nodes.api(node), {}
-    local meant = step('list matching jobs', function()
-      return matching_jobs(node, is_meant)
-    end)
-    local still_matches = {} -- a node with a new database gives the recorded IDs to other jobs
-    for _, job in ipairs(matching_jobs(node, is_meant)) do
-      still_matches[job.id] = true
-    end
-    for index, job in ipairs(meant) do
-      if still_matches[job.id] then
-        if restarts.is_oracle_job(node, job.id) then
-          restarts.record(node, job.name)
-          log('this node will need a restart before it can run another oracle job')
-        end
-        api:delete_job { id = job.id }
-        log(('deleted job %s, %s'):format(job.id, job.name))
-      end
-      gone[index] = job.name
-    end
-    return data.array(gone)
-  end)
-  step('check that the jobs are deleted', function()
-    check_deleted(list, is_meant)
-  end)
-  local count = 0
-  for _, gone in pairs(deleted) do
-    count = count + #gone
-  end
-  return deleted, count
 end
 
 --- A set of texts, whatever their case, to tell jobs by.

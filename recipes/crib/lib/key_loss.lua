@@ -127,19 +127,6 @@ local function keys_at_risk(to, before, text)
   return next(reasons) and funds_at_risk(to, reasons) or {}
 end
 
---- Warns if a clean deployment, which never asks, destroys keys that may have funds. For the body of a step.
---- @param to table the result of deployment.at
---- @param before table the result of deployment.look
---- @param text? string the overrides to deploy
-function key_loss.warn(to, before, text)
-  local lines = keys_at_risk(to, before, text)
-  if #lines > 0 then
-    log(('warning: clean=true drops the stored overrides. Unless the databases have volumes, these keys and their '
-      .. 'funds are lost:\n  %s\nTo return the funds before starting from scratch, use crib/fresh -p return_to=ADDRESS '
-      .. 'instead'):format(table.concat(lines, '\n  ')))
-  end
-end
-
 --- Waits for approval if the overrides would destroy keys that may have funds. For the body of a step.
 --- @param to table the result of deployment.at
 --- @param before table the result of deployment.look
@@ -148,8 +135,8 @@ function key_loss.confirm(to, before, text)
   local lines = keys_at_risk(to, before, text)
   if #lines > 0 then
     gate('discard node keys', {
-      text = 'These overrides remove nodes or replace their database pods. Unless the databases have volumes, the keys '
-        .. 'and their funds are lost. To keep them, correct the overrides file and resume, or cancel the run.',
+      text = 'This deployment removes nodes or replaces their database pods. Unless the databases have volumes, the '
+        .. 'keys and their funds are lost. To keep them, correct the overrides file and resume, or cancel the run.',
       show = { keys = lines },
     })
   end

@@ -120,10 +120,10 @@ end
 ---   job_bundle_id  ocrKeyBundleID of the node's OCR3 job, if it has one
 ---   bundle_id      of the evm bundle that whoever runs this has chosen
 --- @return table { keys = entry of PublicKeys.json, missing = what to create first ('evm', 'aptos': bundles;
----   'aptos_key'), empty = true if the ETH key has nothing, warnings = sentences }
+---   'aptos_key'), empty = true if the ETH key has nothing, notes = sentences }
 function keys.select(options)
   local account, bundle = eth_key(options), bundle_of(options, 'evm', options.bundle_id)
-  local missing, warnings = {}, {}
+  local missing, notes = {}, {}
   local entry = {
     EthAddress = account.address,
     P2PPeerID = keys.peer_id(options),
@@ -136,16 +136,16 @@ function keys.select(options)
     entry.OCR2ConfigPublicKey = bundle.config_public_key
   else
     missing[1] = 'evm'
-    warnings[1] = ('%s has no OCR2 bundle for evm: creating one'):format(options.node)
+    notes[1] = ('%s has no OCR2 bundle for evm: creating one'):format(options.node)
   end
   if options.aptos then
     add_aptos(options, entry, missing)
   end
   local empty = has_nothing(account.balance)
   if empty then
-    warnings[#warnings + 1] = ('%s: the ETH address %s has zero balance'):format(options.node, account.address)
+    notes[#notes + 1] = ('%s: the ETH address %s has zero balance'):format(options.node, account.address)
   end
-  return { keys = entry, missing = data.array(missing), empty = empty, warnings = data.array(warnings) }
+  return { keys = entry, missing = data.array(missing), empty = empty, notes = data.array(notes) }
 end
 
 return keys

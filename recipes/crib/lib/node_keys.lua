@@ -113,8 +113,8 @@ function node_keys.read(node, options)
   if state.get(marker) then
     state.put(marker, false)
   end
-  for _, warning in ipairs(chosen.warnings) do
-    log(warning)
+  for _, note in ipairs(chosen.notes) do
+    log(note)
   end
   return chosen.keys
 end

@@ -56,8 +56,17 @@ function nodes.of(p)
   local found = at_every_start(function()
     return nodes.read(p, cluster)
   end)
+  local is_node = {}
   for index, node in ipairs(found) do
-    node.bootstrap = index == 1
+    node.bootstrap, is_node[node.name] = index == 1, true
+  end
+  for name in pairs(p.ocr2_bundles or {}) do
+    if not is_node[name] then
+      fail {
+        ('ocr2_bundles names %s, which is not a node of this cluster'):format(name),
+        hint = ('use a name such as %s'):format(found[#found].name), exit = 2,
+      }
+    end
   end
   return found
 end

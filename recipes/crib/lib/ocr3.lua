@@ -1,5 +1,5 @@
--- The configuration of an OCR3 contract of keystone: what setConfig is called with, its digest, and what
--- nodes will say to it. All of it is computed; nothing here looks at a chain or a node.
+-- The configuration of an OCR3 contract of keystone: the arguments of setConfig, and how they differ from
+-- those on the chain. Nothing here does I/O.
 
 local crypto = require 'crypto'
 local data = require 'data'
@@ -11,12 +11,6 @@ local ocr3 = { check = require('ocr3_check').check }
 
 local OFFCHAIN_CONFIG_VERSION = 30
 local SET_CONFIG = 'setConfig(%s[],address[],uint8,bytes,uint64,bytes)'
---- The first two bytes of a digest say what contract it is of.
-local DIGEST_PREFIX = { [false] = '0x0001', [true] = '0x000e' }
-
---- What everybody's deployments use who give no secrets: keccak256('shared'), cut, and keccak256('ephemeral').
-local SHARED_SECRET = 'a5e5a7b4594123dc2606c7e1d61add67'
-local EPHEMERAL_KEY = 'c66882889d54f2896baa87e82ec3b329f343027ea92c90c19fa73ac584724622'
 
 local function signer_type(multichain)
   return multichain and 'bytes' or 'address'
@@ -48,7 +42,7 @@ end
 --- @param options table
 ---   nodes                        list of entries of PublicKeys.json, in node order
 ---   config                       the OracleConfig of ocr_config.json, or the whole file
----   shared_secret, ephemeral_key hex; without them the ones that everybody uses
+---   shared_secret, ephemeral_key hex
 ---   reporting_plugin_config      hex, or a table of its fields; absent = the plugin's defaults
 ---   max_duration_initialization  duration; absent = not written, for nodes of before October 2024
 ---   multichain                   true: signers are the keys of several chains
@@ -64,8 +58,8 @@ function ocr3.set_config(options)
     offchain_config = offchain.encode {
       nodes = options.nodes,
       config = config,
-      shared_secret = given(options.shared_secret, SHARED_SECRET),
-      ephemeral_key = given(options.ephemeral_key, EPHEMERAL_KEY),
+      shared_secret = options.shared_secret,
+      ephemeral_key = options.ephemeral_key,
       reporting_plugin_config = options.reporting_plugin_config,
       max_duration_initialization = options.max_duration_initialization,
     },
@@ -73,25 +67,6 @@ function ocr3.set_config(options)
   local signature = SET_CONFIG:format(signer_type(options.multichain))
   set_config.calldata = eth.encode_call { signature, arguments(set_config) }
   return set_config
-end
-
---- The digest that the contract will give this config.
---- @param options table chain_id, contract, config_count (the value after setConfig; the first is 1), set_config
----   (of ocr3.set_config), multichain
---- @return string 0x and 64 hex digits
-function ocr3.config_digest(options)
-  local multichain = options.multichain == true
-  local values = arguments(options.set_config)
-  table.insert(values, 1, options.chain_id)
-  table.insert(values, 2, options.contract)
-  table.insert(values, 3, options.config_count)
-  local encoded = eth.encode_arguments {
-    types = {
-      'uint256', 'address', 'uint64', signer_type(multichain) .. '[]', 'address[]', 'uint8', 'bytes', 'uint64', 'bytes',
-    },
-    values = values,
-  }
-  return DIGEST_PREFIX[multichain] .. crypto.keccak256({ encoded, hex = true }):sub(7)
 end
 
 local CHAIN_NAMES = {
@@ -110,11 +85,9 @@ local function same(ours, theirs)
   return equal
 end
 
---- What a config on chain has otherwise. A config that differs in nothing but how the shared secret is encrypted
---- need not be sent again: every node reads a secret from either.
---- @param set_config table of ocr3.set_config
+--- @param set_config table the result of ocr3.set_config
 --- @param event table a decoded ConfigSet: what eth.decode_event returned, or its arguments
---- @return table { fields = names of what differs, kept = true if it is nothing but the encrypted secret }
+--- @return string[] fields the names of the fields that differ
 function ocr3.difference(set_config, event)
   local chain, fields = event.arguments or event, {}
   for name, on_chain in pairs(CHAIN_NAMES) do
@@ -122,12 +95,10 @@ function ocr3.difference(set_config, event)
       fields[#fields + 1] = on_chain
     end
   end
-  local secret_differs = false
   for _, name in ipairs(offchain.difference(set_config.offchain_config, chain.offchainConfig)) do
     fields[#fields + 1] = name
-    secret_differs = secret_differs or name == offchain.SHARED_SECRET_FIELD
   end
-  return { fields = fields, kept = secret_differs and #fields == 1 }
+  return fields
 end
 
 return ocr3

@@ -12,14 +12,14 @@ local MOST_STAGES = 1000 -- of a transmission schedule; fewer than this
 local MOST = 2 ^ 43 -- in milliseconds: as nanoseconds, nodes can count them
 local LEAST_MILLIS = 100 -- shorter ones would keep nodes busy with nothing
 
-local DURATIONS = {
+local REQUIRED_KEYS = {
+  'MaxFaultyOracles', 'MaxRoundsPerEpoch', 'TransmissionSchedule',
   'DeltaProgressMillis', 'DeltaResendMillis', 'DeltaInitialMillis', 'DeltaRoundMillis', 'DeltaGraceMillis',
   'DeltaCertifiedCommitRequestMillis', 'DeltaStageMillis', 'MaxDurationQueryMillis', 'MaxDurationObservationMillis',
   'MaxDurationAcceptMillis', 'MaxDurationTransmitMillis',
 }
-local OTHER_KEYS = {
-  'MaxFaultyOracles', 'MaxRoundsPerEpoch', 'TransmissionSchedule',
-  -- Chainlink's file has these too, and its provisioner also ignores them.
+--- Chainlink's file has these too, and its provisioner also ignores them.
+local IGNORED_KEYS = {
   'MaxQueryLengthBytes', 'MaxObservationLengthBytes', 'MaxReportLengthBytes', 'MaxRequestBatchSize', 'UniqueReports',
   'MaxDurationReportMillis',
 }
@@ -78,7 +78,7 @@ local function check_times(problems, config, era)
   end
 end
 
---- Returns a warning if not every node has its turn to transmit.
+--- Returns a note if not every node has its turn to transmit.
 local function check_schedule(problems, schedule, node_count)
   if type(schedule) ~= 'table' then
     add(problems, 'TransmissionSchedule = %s: expected a list of node counts, or "auto"', tostring(schedule))
@@ -101,24 +101,33 @@ local function check_schedule(problems, schedule, node_count)
   end
 end
 
---- Returns a warning for each missing duration and each unknown key.
-local function key_warnings(config)
-  local warnings, is_known = data.array {}, {}
-  for _, name in ipairs(DURATIONS) do
+--- Rejects missing and unknown keys. A missing value would become 0 on the chain.
+--- @param path string the file, for the message
+--- @param settings table its contents
+function ocr3_check.keys(path, settings)
+  local config, problems, is_known = offchain.oracle_config(settings), {}, {}
+  for _, name in ipairs(REQUIRED_KEYS) do
     is_known[name] = true
     if data.is_null(config[name]) then
-      add(warnings, 'warning: %s is missing from the OCR3 config, so it is set to 0', name)
+      add(problems, '%s is missing', name)
     end
   end
-  for _, name in ipairs(OTHER_KEYS) do
+  for _, name in ipairs(IGNORED_KEYS) do
     is_known[name] = true
   end
   for name in pairs(config) do
     if not is_known[name] then
-      add(warnings, 'warning: ignoring the unknown key %s in the OCR3 config', tostring(name))
+      add(problems, '%s is an unknown key', tostring(name))
     end
   end
-  return warnings
+  for name in pairs(settings.OracleConfig and settings or {}) do
+    if name ~= 'OracleConfig' and is_known[name] then
+      add(problems, '%s is outside OracleConfig', name)
+    end
+  end
+  if #problems > 0 then
+    fail { ('%s: %s'):format(path, table.concat(problems, '; ')), hint = 'correct the file, then resume', exit = 2 }
+  end
 end
 
 local function check_unique(problems, name, values)
@@ -136,14 +145,13 @@ end
 --- Errors: RB1212, exit 2
 --- @param options table as those of ocr3.set_config; and era = 'seed' | 'multichain' | 'late', whose nodes they are:
 ---   those of the seed are stricter about times. Without it, multichain says it
---- @return table warnings, sentences
+--- @return string[] notes
 function ocr3_check.check(options)
   local config, nodes, problems = offchain.oracle_config(options.config), options.nodes, {}
   local schedule = offchain.schedule(config, #nodes)
   check_faults(problems, config, nodes)
   check_times(problems, config, options.era or (options.multichain and 'multichain' or 'seed'))
-  local warnings = key_warnings(config)
-  warnings[#warnings + 1] = check_schedule(problems, schedule, #nodes)
+  local notes = data.array { check_schedule(problems, schedule, #nodes) }
   check_unique(problems, 'OCR2OnchainPublicKey', nodes_of.signers(nodes, options.multichain))
   check_unique(problems, 'EthAddress', nodes_of.transmitters(nodes))
   check_unique(problems, 'P2PPeerID', nodes_of.peer_ids(nodes))
@@ -155,7 +163,7 @@ function ocr3_check.check(options)
       exit = 2,
     }
   end
-  return warnings
+  return notes
 end
 
 return ocr3_check

@@ -2,6 +2,7 @@
 -- A new file replaces only its own layer, and devspace gets both as one file.
 
 local data = require 'data'
+local json = require 'json'
 local overrides = require 'overrides'
 local yaml = require 'yaml'
 
@@ -87,18 +88,48 @@ function layers.with(current, text)
   return { generated = current.generated, user = text or current.user }
 end
 
---- Merges maps and replaces other values, as devspace does. A generated overridesToml stays: it names the contracts.
-local function merge(generated, user, parent)
-  for key, value in pairs(user) do
-    if is_map(value) and is_map(generated[key]) then
-      merge(generated[key], value, key)
-    elseif key == 'overridesToml' and generated[key] then
-      log(('warning: your overridesToml for %s is not used, because the node has a generated one. Add your settings '
-        .. 'to the generated file, and pass that file as overrides'):format(parent))
-    else
-      generated[key] = value
+local function reject_toml(node)
+  fail {
+    ('your overrides set overridesToml for %s, but that node needs the generated one'):format(node),
+    hint = 'remove overridesToml from your file, and pass that file with -p overrides=FILE. To change the TOML, edit '
+      .. 'the generated file, and pass it to crib/deploy as overrides',
+    exit = 2,
+  }
+end
+
+--- Rejects a user's file that sets overridesToml, for a run that will generate it for every node.
+--- @param text string
+function layers.check_no_toml(text)
+  for name, node in pairs(is_generated(text) and {} or layers.map_at(layers.values(text), 'chainlink', 'nodes')) do
+    if layers.map_at(node).overridesToml then
+      reject_toml(name)
     end
   end
+end
+
+--- Merges maps and replaces other values, as devspace does. Each value is encoded in the table that it was decoded
+--- into, because in another table, a scalar such as 0644 or `yes` would be quoted and become a string.
+--- @return string text a YAML map
+local function merge(generated, user, parent)
+  local parts, shared = {}, {}
+  for key, value in pairs(user) do
+    if key == 'overridesToml' and generated[key] and generated[key] ~= value then
+      reject_toml(parent)
+    elseif is_map(value) and is_map(generated[key]) then
+      local nested = merge(generated[key], value, key):gsub('[^\n]+', '  %0')
+      table.insert(parts, ('%s:\n%s'):format(key:find '^%a+$' and key or json.encode(key), nested))
+      table.insert(shared, key)
+    end
+    generated[key] = nil
+  end
+  for _, key in ipairs(shared) do
+    user[key] = nil
+  end
+  for _, rest in ipairs { generated, user } do
+    table.insert(parts, next(rest) and yaml.encode(rest) or '')
+  end
+  local text = table.concat(parts)
+  return text == '' and '{}\n' or text
 end
 
 --- Returns the file for devspace. A single layer is returned unchanged.
@@ -111,8 +142,8 @@ function layers.merged(current)
   local document, user = layers.map_at(yaml.decode(current.generated)), layers.map_at(yaml.decode(current.user))
   user.helm = layers.map_at(user, 'helm') -- an empty wrapper is null, which would remove all values
   user.helm.values = layers.map_at(user.helm, 'values')
-  merge(document, user)
-  local text = yaml.encode(document):gsub('(\n +)"(' .. DON_NODE .. ')":', '%1%2:') -- the pipeline expects no quotes
+  -- The pipeline expects the names of nodes without quotes.
+  local text = merge(document, user):gsub('(\n +)"(' .. DON_NODE .. ')":', '%1%2:')
   local namespace = overrides.namespace(current.generated)
   return namespace and overrides.of(namespace, text) or text
 end

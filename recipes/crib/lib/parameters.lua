@@ -92,11 +92,10 @@ local known = {
   ocr_seed = param.secret {
     required = false,
     env = 'KEYSTONE_OCR_SEED',
-    help = 'seed for the secrets of the OCR3 configuration (default: publicly known secrets)',
+    help = 'seed for the secrets of the OCR3 configuration (default: they are derived from the key)',
   },
   fresh_contracts = param.boolean {
     default = false,
-    may_change = true,
     help = 'deploy new contracts even if some are already deployed',
   },
   receiver = param.boolean {
@@ -126,5 +125,44 @@ for _, kind in ipairs { 'ocr3', 'forwarder', 'registry', 'verifier', 'verifier_p
 end
 
 parameters.of = param.picker(known)
+
+--- Returns the parameters for run_recipe: those of `p` that the lists name, and the entries of `values`.
+--- @param p table<string, any>
+--- @param values table<string, any>
+--- @param ... string[]
+--- @return table<string, any>
+function parameters.pass(p, values, ...)
+  for _, names in ipairs { ... } do
+    for _, name in ipairs(names) do
+      values[name] = p[name]
+    end
+  end
+  return values
+end
+
+--- Names for parameters.pass: where the nodes and the chain are, and the settings of a deployment and of a workflow.
+parameters.CLUSTER = { 'namespace', 'rpc_url', 'chain_id', 'node_list', 'context', 'kubeconfig', 'artefacts' }
+parameters.CONTRACTS = {
+  'key', 'ocr2_bundles', 'ocr_config', 'ocr_seed', 'fresh_contracts', 'fund_to', 'fund_below', 'ocr3_bytecode_file',
+  'ocr3_bytecode_sha256', 'forwarder_bytecode_file', 'forwarder_bytecode_sha256',
+}
+parameters.PODS = {
+  'any_namespace', 'context', 'kubeconfig', 'rpc_url', 'chain_id', 'artefacts', 'devspace_folder', 'ttl', 'usual_ttl',
+  'at', 'relative', 'pod_timeout', 'image', 'ingress_cidrs', 'ingress_base_domain', 'ingress_cert_arn', 'chart',
+  'ws_url',
+}
+parameters.WORKFLOW = { 'workflow', 'workflow_owner', 'feeds', 'write_target', 'target_address' }
+
+--- Rejects an external signer without the parameters that it needs.
+--- @param p table<string, any>
+function parameters.check_signer(p)
+  if p.signer and (p.key or not p.sender or not p.ocr_seed) then
+    error({
+      code = 'RB0103',
+      message = 'the signer parameter requires sender and ocr_seed, and cannot be combined with key',
+      hint = 'pass -p sender=ADDRESS, set KEYSTONE_OCR_SEED, and unset KEYSTONE_ACCOUNT_KEY',
+    }, 0)
+  end
+end
 
 return parameters

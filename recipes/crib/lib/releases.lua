@@ -13,7 +13,7 @@ local function version_of(node)
   return version, tonumber(version:match '^v?2%.(%d+)%.') or math.huge
 end
 
---- Rejects nodes that cannot run the jobs of several DONs, and warns if they do not offer the DONs' trigger.
+--- Rejects nodes that cannot run the jobs of several DONs, or do not offer the DONs' trigger.
 --- @param list table[] nodes
 --- @param trigger? string the ID of the streams trigger
 function releases.check_several_dons(list, trigger)
@@ -27,20 +27,27 @@ function releases.check_several_dons(list, trigger)
         exit = 2,
       }
     elseif minor <= 18 and trigger and trigger ~= capability_ids.DEFAULT_TRIGGER then
-      log(('warning: the DONs use %s, but Chainlink %s offers only %s, so the workflow will not run. Correct the dons '
-        .. 'parameter, or replace the registry with -p fresh_contracts=true')
-        :format(trigger, version, capability_ids.DEFAULT_TRIGGER))
-      trigger = nil
+      fail {
+        ('the DONs use %s, but Chainlink %s offers only %s, so the workflow would not run')
+          :format(trigger, version, capability_ids.DEFAULT_TRIGGER),
+        hint = 'run this recipe again with --restart. Correct the dons parameter, or replace a registry that has this '
+          .. 'ID with -p fresh_contracts=true',
+        exit = 2,
+      }
     end
   end
 end
 
---- Warns if the node's release cannot start with [EVM.Workflow] in its configuration.
+--- Rejects a release that cannot start with [EVM.Workflow] in its configuration.
 --- @param node table
 function releases.check_overrides(node)
   if version_of(node) == '2.14.0' then
-    log('warning: Chainlink 2.14.0 does not start with these overrides ("failed to initialize write target: no live '
-      .. 'nodes available"). Deploy them with another image_tag, such as v2.18.0')
+    fail {
+      'Chainlink 2.14.0 does not start with the generated overrides ("failed to initialize write target: no live nodes '
+        .. 'available")',
+      hint = 'run this recipe again with --restart and another image, such as -p image_tag=v2.18.0',
+      exit = 2,
+    }
   end
 end
 

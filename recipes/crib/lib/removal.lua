@@ -1,8 +1,6 @@
 -- Removing a cluster: what its transmitters have on the chain is lost with the keys in its namespace. What cannot be
 -- looked at, a chain that was stopped or nodes that are gone, does not keep it from being removed.
 
-local _, handles = ...
-
 local balances = require 'balances'
 local eth = require 'eth'
 local kubernetes_nodes = require 'kubernetes_nodes'
@@ -74,8 +72,7 @@ end
 local function are_nodes_gone(p, to)
   local is_gone = not p.node_list and not to.cluster:get('namespace/' .. p.namespace)
   if is_gone then
-    handles.warn('lost funds', ('the namespace %s does not exist, so its nodes cannot return any remaining funds')
-      :format(p.namespace))
+    log(('the namespace %s does not exist, so its nodes cannot return any remaining funds'):format(p.namespace))
   end
   return is_gone
 end

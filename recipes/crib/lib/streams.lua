@@ -109,7 +109,7 @@ function streams.put_jobs(place, list, options)
     written = written + count
   end
   if written > 0 then
-    log(('warning: on Chainlink 2.18, new feed jobs produce no reports until you run %s on the database of each of '
+    log(('on Chainlink 2.18, new feed jobs produce no reports until you run %s on the database of each of '
       .. 'their oracles'):format(recipe_file 'templates/late/start_feeds.sql'))
   end
   return written

@@ -1,12 +1,12 @@
 -- The contracts that verify reports of prices: a proxy, behind it a verifier, in that a configuration for each feed.
 
+local configuration = require 'configuration'
 local crypto = require 'crypto'
-local deployed = require 'deployed'
-local eth = require 'eth'
 local feeds = require 'feeds'
 local identities = require 'identities'
 local json = require 'json'
 local ocr3 = require 'ocr3'
+local secrets = require 'ocr3_secrets'
 
 local verifier = {}
 
@@ -25,9 +25,9 @@ local ABI = {
   'error NonUniqueSignatures()',
   'error ZeroAddress()',
 }
-local NOBODY = '0x' .. ('0'):rep(40)
---- Which contract a digest is of.
-local DIGEST_PREFIX = '0x0006'
+local CONFIG_SET = 'ConfigSet(bytes32 indexed feedId, uint32 previousConfigBlockNumber, bytes32 configDigest, '
+  .. 'uint64 configCount, address[] signers, bytes32[] transmitters, uint8 f, bytes onchainConfig, '
+  .. 'uint64 offchainConfigVersion, bytes offchainConfig)'
 
 --- Timings of feeds that report every 250 ms.
 local TIMES = {
@@ -52,8 +52,8 @@ local REPORTING = crypto.hex_encode(json.encode { baseUSDFee = '0', expirationWi
 
 --- What all feeds of a DON are configured with.
 --- @param keys table entries of PublicKeys.json of the nodes that take part
---- @param options table f; secrets of ocr3_settings.secrets
---- @return table arguments of setConfig after the feed's id
+--- @param options table f; secrets = the result of secrets.of
+--- @return table wanted in the form of ocr3.set_config, without calldata
 function verifier.configuration(keys, options)
   local config = { MaxFaultyOracles = options.f }
   for name, value in pairs(TIMES) do
@@ -66,79 +66,67 @@ function verifier.configuration(keys, options)
     ephemeral_key = options.secrets.ephemeral_key,
     reporting_plugin_config = REPORTING,
   }
-  local transmitters = {}
+  set_config.onchain_config, set_config.calldata = ONCHAIN_CONFIG, nil
   for index, node in ipairs(keys) do
-    transmitters[index] = '0x' .. node.CSAPublicKey:gsub('^csa_', '')
+    set_config.transmitters[index] = '0x' .. node.CSAPublicKey:gsub('^csa_', '')
   end
-  return {
-    set_config.signers, transmitters, set_config.f, ONCHAIN_CONFIG, set_config.offchain_config_version,
-    set_config.offchain_config,
-  }
+  return set_config
 end
 
---- The digest that the verifier gives a configuration.
---- @param options table feed (id), chain_id, contract, count, configuration
-function verifier.digest(options)
-  local encoded = eth.encode_arguments {
-    types = {
-      'bytes32', 'uint256', 'address', 'uint64', 'address[]', 'bytes32[]', 'uint8', 'bytes', 'uint64', 'bytes',
-    },
-    values = {
-      options.feed, options.chain_id, options.contract, options.count, unpack(options.configuration),
-    },
-  }
-  return DIGEST_PREFIX .. crypto.keccak256({ encoded, hex = true }):sub(7)
-end
-
---- Deploys what was not found, and has the proxy know the verifier.
---- @param found table verifier, verifier_proxy of deployed.look; each may be absent
---- @param p table parameters verifier_bytecode_file, verifier_proxy_bytecode_file
---- @return table { proxy, verifier } addresses
---- @return number transactions sent
-function verifier.ensure(chain, place, found, p)
-  local proxy = deployed.ensure(chain, place, 'verifier_proxy', found.verifier_proxy, p.verifier_proxy_bytecode_file,
-    NOBODY)
-  local contract = deployed.ensure(chain, place, 'verifier', found.verifier, p.verifier_bytecode_file, proxy.address)
-  local known = step('check the verifier registration', function()
-    local logs = chain:logs { INITIALIZED, address = proxy.address, from_block = proxy.block or 0 }
-    for _, entry in ipairs(logs) do
-      if entry.arguments.verifierAddress:lower() == contract.address:lower() then
+--- Registers the verifier with the proxy, unless it is registered. Runs steps.
+--- @param chain eth.Chain
+--- @param proxy { address: string, block?: any }
+--- @param contract string the verifier
+--- @return integer transactions
+function verifier.register(chain, proxy, contract)
+  local is_registered = step('check the verifier registration', function()
+    for _, entry in ipairs(chain:logs { INITIALIZED, address = proxy.address, from_block = proxy.block or 0 }) do
+      if entry.arguments.verifierAddress:lower() == contract:lower() then
         return true
       end
     end
     return false
   end)
-  if not known then
-    step('register the verifier with the proxy', function()
-      return chain:send({ INITIALIZE, { contract.address }, to = proxy.address }).hash
-    end)
+  if is_registered then
+    return 0
   end
-  local sent = (found.verifier_proxy and 0 or 1) + (found.verifier and 0 or 1) + (known and 0 or 1)
-  return { proxy = proxy.address, verifier = contract.address }, sent
+  step('register the verifier with the proxy', function()
+    return chain:send({ INITIALIZE, { contract }, to = proxy.address }).hash
+  end)
+  return 1
 end
 
---- Configures the feeds whose digest on chain is another than ours, a step for each.
---- @param list table feeds
---- @param options table contract, chain_id, configuration
---- @return number transactions sent
-function verifier.configure(chain, list, options)
+local function last_event(chain, contract, feed)
+  local details = chain:call { DETAILS, { feed.id }, to = contract }
+  if bigint(details.configCount) == 0 then
+    return nil
+  end
+  local filter = { CONFIG_SET, address = contract, where = { feedId = feed.id } }
+  return configuration.event(chain, filter, bigint(details.blockNumber):to_number())
+end
+
+--- Configures the feeds whose configuration differs, in one step for each.
+--- @param p table<string, any> the parameters chain_id, key and ocr_seed
+--- @param chain eth.Chain
+--- @param contract string the verifier
+--- @param don { f: integer, keys: table[] } the public keys are those of its oracles
+--- @return integer transactions
+function verifier.configure(p, chain, contract, don)
+  local wanted = verifier.configuration(don.keys, { f = don.f, secrets = secrets.of(p, contract) })
   local outdated = step('list feeds to configure', function()
     local found = {}
-    for _, feed in ipairs(list) do
-      local details = chain:call { DETAILS, { feed.id }, to = options.contract }
-      local ours = verifier.digest {
-        feed = feed.id, chain_id = options.chain_id, contract = options.contract, count = details.configCount,
-        configuration = options.configuration,
-      }
-      found[#found + 1] = ours ~= details.configDigest and feed or nil
+    for _, feed in ipairs(feeds.KEYSTONE) do
+      found[#found + 1] = secrets.must_send(p, contract, wanted, last_event(chain, contract, feed)) and feed or nil
     end
     return found
   end)
   each('configure the feed', outdated, { key = feeds.key }, function(feed)
     identities.verify()
-    local arguments = { feed.id, unpack(options.configuration) }
-    arguments[#arguments + 1] = {}
-    return chain:send({ SET_CONFIG, arguments, to = options.contract, abi = ABI }).hash
+    local arguments = {
+      feed.id, wanted.signers, wanted.transmitters, wanted.f, wanted.onchain_config, wanted.offchain_config_version,
+      wanted.offchain_config, {},
+    }
+    return chain:send({ SET_CONFIG, arguments, to = contract, abi = ABI }).hash
   end)
   return #outdated
 end

@@ -2,7 +2,7 @@
 
 local at_every_start = require 'at_every_start'
 local capability_ids = require 'capability_ids'
-local deployed = require 'deployed'
+local contracts = require 'contracts'
 local feeds = require 'feeds'
 local fs = require 'fs'
 local job_format = require 'job_format'
@@ -38,7 +38,7 @@ end
 
 --- The contract that is written to, without a file. A stand-in takes no report.
 local function target_of(p, place)
-  local address = p.target_address or deployed.address(place, p.artefacts, 'receiver')
+  local address = p.target_address or contracts.address(place, p.artefacts, 'receiver')
   if not address then
     log('no contract will receive the reports. Set -p target_address=0x…, or deploy a receiver by passing -p '
       .. 'receiver=true to the 01_deploy_contracts or provision recipe')
@@ -49,7 +49,7 @@ end
 local function trigger_of(list)
   local trigger = capability_ids.trigger(list)
   if not trigger then
-    log(('warning: the built-in workflow will not run, because no DON provides its trigger, %s. Provision several '
+    log(('the built-in workflow will not run, because no DON provides its trigger, %s. Provision several '
       .. 'DONs, or pass your own workflow with -p workflow=FILE'):format(capability_ids.DEFAULT_TRIGGER))
   end
   return trigger
@@ -79,7 +79,7 @@ end
 
 --- The text of the job, as it is now: a resumed run reads what was corrected.
 --- @param p table parameters of workflows.parameters, artefacts
---- @param place table of deployed.place
+--- @param place table of contracts.place
 --- @param first_era? boolean for nodes of June 2024
 --- @param list? table the cluster's DONs, if it has several
 function workflows.text(p, place, first_era, list)
@@ -89,7 +89,7 @@ function workflows.text(p, place, first_era, list)
 end
 
 --- Puts the job on nodes, a step for each.
---- @param place table of deployed.place
+--- @param place table of contracts.place
 --- @return table { written, jobs = external ids by name of the node }
 function workflows.put(place, list, text)
   local function wanted_on(node)

@@ -2,7 +2,6 @@
 local crib = require 'for_tests'
 local data = require 'data'
 local eth = require 'eth'
-local fs = require 'fs'
 local test = require 'test'
 
 local CONTRACTS = '01_deploy_contracts'
@@ -17,7 +16,7 @@ end
 crib.test('it deploys, configures and funds once, and a second run finds all done', function(at)
   local outputs = {
     ocr3_contract = crib.created(0), forwarder_contract = crib.created(1), set_config_block = 3, contracts_deployed = 2,
-    configurations_set = 1, transmitters_funded = 1,
+    configurations_set = 2, transmitters_funded = 1,
   }
   test.equal(at:run(CONTRACTS).outputs, outputs)
   test.equal(at:sent(), crib.FIRST_RUN)
@@ -48,6 +47,8 @@ crib.test('a signer replaces the key', function(at)
   rejects({ signer = signer, sender = crib.ACCOUNT }, 'cannot be combined with key')
   at.env.KEYSTONE_ACCOUNT_KEY = nil
   rejects({}, 'key is missing')
+  rejects({ signer = signer, sender = crib.ACCOUNT }, 'requires sender and ocr_seed')
+  at.env.KEYSTONE_OCR_SEED = 'correct-horse-battery'
   at:run(CONTRACTS, { signer = signer, sender = crib.ACCOUNT })
   test.equal(at:sent(), crib.FIRST_RUN)
   test.equal(at.files[ARTEFACT], artefact(at))
@@ -68,41 +69,48 @@ crib.test('where file, state and chain disagree it stops, and deploys anew only 
   crib.says(at:run(CONTRACTS, {}, 1), 'the chain does not answer now')
   at.calls = {}
   at:rpc('anvil_setCode', crib.created(1), '0x')
-  refuses(('the forwarder contract %s no longer has code'):format(crib.created(1)))
+  refuses(('the forwarder contract %s, but this chain has no contract there'):format(crib.created(1)))
   at:rpc('anvil_setCode', crib.created(1), eth.code { crib.created(0), url = at.url })
-  refuses 'is not the forwarder contract that was deployed: found type "Keystone 0.0.0"'
+  refuses 'this chain has another kind of contract there'
   test.equal(at:sent(), crib.FIRST_RUN)
   at:run(CONTRACTS, { fresh_contracts = true })
-  test.equal(at:sent(), crib.FIRST_RUN + 3)
+  test.equal(at:sent(), crib.FIRST_RUN + 4)
   assert(at.files[ARTEFACT]:find(crib.created(crib.FIRST_RUN), 1, true))
 end)
 
 crib.test('what only a file tells of is taken over, if the chain agrees and no other namespace has it', function(at)
   at:run(CONTRACTS)
   at:move()
-  crib.says(at:run(CONTRACTS), 'importing 0x')
-  test.equal(at:sent(), crib.FIRST_RUN)
-  local other = at:run(CONTRACTS, { namespace = 'crib-other' })
-  crib.says(other, 'ignoring an address in', 'belongs to another namespace, crib-test')
-  test.equal(at:sent(), crib.FIRST_RUN + 3) -- the transmitters have funds
+  crib.says(at:run(CONTRACTS), 'importing the OCR3 contract 0x')
+  test.equal(at:sent(), crib.FIRST_RUN + 1) -- a forwarder of June 2024 does not show its configuration
+  test.equal(at:run(CONTRACTS, { namespace = 'crib-other' }).outputs.contracts_deployed, 2)
+  test.equal(at:sent(), crib.FIRST_RUN + 5) -- the transmitters have funds
   at:run(CONTRACTS)
   at:run(CONTRACTS, { namespace = 'crib-other' })
-  test.equal(at:sent(), crib.FIRST_RUN + 3)
+  test.equal(at:sent(), crib.FIRST_RUN + 5)
   at:move()
   at:rpc('anvil_reset')
   crib.says(at:run(CONTRACTS, {}, 12), 'this chain has no contract there')
 end)
 
-crib.test('it configures anew when a field differs, and names it; a secret alone is kept', function(at)
+crib.test('a new seed is applied, and only a seed replaces the secret that came from one', function(at)
+  local function change_rounds(from)
+    at:edit('ocr_config.json', '"MaxRoundsPerEpoch": ' .. from, '"MaxRoundsPerEpoch": ' .. from + 1)
+  end
   at:run(CONTRACTS)
+  at.env.KEYSTONE_ACCOUNT_KEY = at.env.KEYSTONE_ACCOUNT_KEY:sub(3):upper() -- the same key gives the same secret
+  change_rounds(25)
+  test.equal(at:run(CONTRACTS).steps['compare the OCR3 configuration'].result.text,
+    'the configuration from block 3 differs in MaxRoundsPerEpoch')
   at.env.KEYSTONE_OCR_SEED = 'correct-horse-battery'
-  crib.says(at:run(CONTRACTS), 'keeping the configuration from block')
-  test.equal(at:configured(), 1)
-  at:edit('ocr_config.json', '"MaxRoundsPerEpoch": 25', '"MaxRoundsPerEpoch": 26')
-  crib.says(at:run(CONTRACTS), 'differs in MaxRoundsPerEpoch')
-  test.equal(at:configured(), 2)
-  test.equal(at.files[ARTEFACT], artefact(at))
-  crib.says(at:run(CONTRACTS), ('the configuration from block %d is up to date'):format(select(2, at:configured())))
+  crib.says(at:run(CONTRACTS), 'differs in SharedSecretEncryptions')
+  test.equal({ (at:configured()), at.files[ARTEFACT] }, { 3, artefact(at) })
+
+  at.env.KEYSTONE_OCR_SEED = nil
+  crib.says(at:run(CONTRACTS), 'nothing to do')
+  change_rounds(26)
+  crib.says(at:run(CONTRACTS, { receiver = true }, 2), 'cannot change MaxRoundsPerEpoch', 'without ocr_seed')
+  test.equal(at:sent(), crib.FIRST_RUN + 2)
 end)
 
 crib.test('what nodes would not work with is refused, and read again by a resume', function(at)
@@ -145,17 +153,14 @@ crib.test('bytecode that is not there, or not what was pinned, is refused', func
   test.equal(at:sent(), 0)
 end)
 
-crib.test('while a node is down there are contracts and funds, and a resume does the rest', function(at)
+crib.test('while a node is down nothing is sent, and a resume does everything', function(at)
   at.nodes['http://node3'].down = true
   local run = at:run(CONTRACTS, {}, 1)
-  crib.says(run, 'is unreachable', 'the configuration cannot be set until all nodes respond')
-  test.equal(at.files[ARTEFACT], artefact(at))
-  at:resume(run, {}, 1)
-  test.equal({ at:sent(), (at:configured()) }, { 3, 0 })
+  crib.says(run, 'is unreachable')
+  test.equal(at:sent(), 0)
   at.nodes['http://node3'].down = nil
   at:resume(run)
-  test.equal({ at:sent(), (at:configured()) }, { crib.FIRST_RUN, 1 })
-  test.equal(at.files[ARTEFACT], artefact(at))
+  test.equal({ at:sent(), at.files[ARTEFACT] }, { crib.FIRST_RUN, artefact(at) })
 end)
 
 crib.test('it says what the account lacks, and goes on once it has it', function(at)
@@ -169,15 +174,14 @@ crib.test('it says what the account lacks, and goes on once it has it', function
   test.equal(at:sent(), crib.FIRST_RUN + 3)
 end)
 
-crib.test('transmitters are given what they lack, unless told not to; those with nothing are named', function(at)
+crib.test('transmitters are given what they lack, unless told not to', function(at)
   local rich, poor = at.keys[3].EthAddress, at.keys[2].EthAddress
   at:use_nodes(at.keys, { { balance = 0 }, { balance = 0 } })
   at:fund_others '0 ether'
   local run = at:run(CONTRACTS, { skip_funding = true })
   crib.says(run, poor .. ' has zero balance')
   test.equal(run.outputs.transmitters_funded, 0)
-  test.equal(at:sent(), 3)
-  crib.says(at:run(CONTRACTS, { fund_to = '0 ether' }, 1), 'these transmitters have no funds: ' .. poor)
+  test.equal(at:sent(), 4)
   at:set_balance(poor, '0.02 ether')
   at:set_balance(rich, '7 ether')
   crib.says(at:run(CONTRACTS), poor .. ' has zero balance')
@@ -185,7 +189,7 @@ crib.test('transmitters are given what they lack, unless told not to; those with
 end)
 
 crib.test('it only configures where it is told to', function(at)
-  crib.says(at:run(CONTRACTS, { only_set_config = true }, 2), 'there are no contracts to configure')
+  crib.says(at:run(CONTRACTS, { only_set_config = true }, 2), 'only_set_config deploys nothing')
   at:run(CONTRACTS)
   at:edit('ocr_config.json', '"MaxRoundsPerEpoch": 25', '"MaxRoundsPerEpoch": 26')
   at:set_balance(at.keys[2].EthAddress, 0)
@@ -219,19 +223,6 @@ crib.test('a configuration that is refused only when it is mined fails the run, 
   at.calls['eth.send'] = test.real(function() take_ownership(at) end)
   crib.says(at:run(CONTRACTS, {}, 1), 'Only callable by owner')
   test.equal({ at:sent(), (at:configured()) }, { crib.FIRST_RUN + 1, 1 })
-end)
-
-crib.test('a contract that a run has deployed which was killed and cancelled is found by the next', function(at)
-  at.calls['eth.deploy'] = test.failure('RB0701', 'the run was killed')
-  at:run(CONTRACTS, {}, 1)
-  at.calls = {}
-  at:send(nil, '0x' .. fs.read(crib.BYTECODE .. '/OCR3Capability.bin'):match '%x+')
-  at:set_balance(crib.ACCOUNT, 0)
-  crib.says(at:run(CONTRACTS, { skip_funding = true }, 1), 'an interrupted run deployed', 'has 0 ether, but needs')
-  at:set_balance(crib.ACCOUNT, '1 ether')
-  at:run(CONTRACTS)
-  test.equal(at:sent(), crib.FIRST_RUN)
-  test.equal(at.files[ARTEFACT], artefact(at))
 end)
 
 --- Stops a run while its first contract waits to be mined, on a chain that mines nothing by itself.
@@ -313,21 +304,9 @@ crib.test('a node without an OCR2 bundle is given one, once, also if it does not
   test.equal({ made, at:sent() }, { 1, crib.FIRST_RUN })
 end)
 
-crib.test('the forwarder is configured where it is asked for: of June 2024 it asks if nothing tells', function(at)
-  at:run(CONTRACTS)
-  local run = at:run(CONTRACTS, { set_forwarder_config = true }, 10)
-  test.equal(at:sent(), crib.FIRST_RUN)
-  at.answers = { ['confirm the forwarder configuration'] = { configured = false } }
-  at:resume(run)
-  test.equal(at:sent(), crib.FIRST_RUN + 1)
-  at.answers = nil
-  at:run(CONTRACTS, { set_forwarder_config = true })
-  test.equal(at:sent(), crib.FIRST_RUN + 1)
-end)
-
 crib.test('contracts of October 2024 are configured with signers of several chains, and found so', function(at)
   local era = {
-    era = '2024-10', set_forwarder_config = true,
+    era = '2024-10',
     ocr3_bytecode_file = crib.BYTECODE .. '/MultichainOCR3Capability.bin',
     forwarder_bytecode_file = crib.BYTECODE .. '/VersionedKeystoneForwarder.bin',
   }
@@ -337,28 +316,11 @@ crib.test('contracts of October 2024 are configured with signers of several chai
   test.equal({ crib.count(run, 'chainlink.create_ocr2_key'), crib.count(run, 'chainlink.create_aptos_key') }, { 9, 9 })
   at:move()
   crib.says(at:run(CONTRACTS, era), 'nothing to do')
-  test.equal(at:sent(), crib.FIRST_RUN + 6) -- five transmitters more, and the forwarder's configuration
+  test.equal(at:sent(), crib.FIRST_RUN + 5) -- five more transmitters
   at:run('02_deploy_jobspecs', { era = '2024-10' })
 end)
 
 crib.test('what it does is done once, also through crashes', function(at)
   at:run(CONTRACTS)
   test.equal({ at:sent(), (at:configured()) }, { crib.FIRST_RUN, 1 })
-end)
-
-crib.test('a contract whose step also failed on resume is not deployed again by the next run', function(at)
-  at.calls['eth.code'] = '0x' -- an RPC node that lags behind
-  local run = at:run(CONTRACTS, {}, 1)
-  crib.says(at:resume(run, {}, 1), crib.created(0) .. ' has no code')
-  at.calls['eth.code'] = test.real
-  test.equal({ at:run(CONTRACTS).outputs.ocr3_contract, at:sent() }, { crib.created(0), crib.FIRST_RUN })
-end)
-
-crib.test('a contract is found at the address of an earlier attempt', function(at)
-  at.calls['eth.deploy'] = test.failure('RB0704', 'the RPC node rejected the request')
-  local run = at:run(CONTRACTS, {}, 1)
-  at:send(nil, '0x' .. fs.read(crib.BYTECODE .. '/OCR3Capability.bin'):match '(%x+)%s*$')
-  at:resume(run, {}, 1)
-  at.calls['eth.deploy'] = test.real
-  test.equal({ at:run(CONTRACTS).outputs.ocr3_contract, at:sent() }, { crib.created(0), crib.FIRST_RUN })
 end)

@@ -140,7 +140,7 @@ crib.test('04 deletes the jobs of the contract and of our names, also without a 
   at:run(CONTRACTS)
   at:run(JOBS)
   at.calls.eth = test.failure('RB0701', 'the chain was stopped')
-  local run = at:run(DELETE, { rpc_url = at.url })
+  local run = at:run(DELETE)
   crib.says(run, 'deleted job')
   test.equal({ done(run), run.outputs.deleted.node5 }, { '0 0 5 0', { 'Keystone' } })
   crib.says(at:run(DELETE), 'nothing to do')

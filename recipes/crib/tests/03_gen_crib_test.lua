@@ -29,8 +29,7 @@ overrides_test('the overrides are written for their owner alone, and the same ag
     assert(text:find(line, 1, true), line)
   end
   assert(text:sub(-1) == "'" and not text:find(at.keys[1].EthAddress, 1, true))
-  at.nodes['http://node5'].version = '2.14.0'
-  crib.says(at:run(OVERRIDES, { outpath = 'out' }), 'the overrides are unchanged', 'Chainlink 2.14.0 does not start')
+  crib.says(at:run(OVERRIDES, { outpath = 'out' }), 'the overrides are unchanged')
   test.equal(at.files[FILE], text)
 end)
 
@@ -57,6 +56,8 @@ overrides_test('the image that runs is deployed with them, and pods that have ot
   test.equal({ said.tag, said.told, said.env.DEVSPACE_IMAGE }, { 'v7', at.files[FILE], 'example.test/chainlink' })
   test.equal(pods.cluster.state()['crib-a/deployment.apps/app-node-1'].restarts, 1)
   crib.says(run, 'no job for ' .. crib.created(0))
+  at.nodes['http://node5'].version = '2.14.0'
+  crib.says(at:run(OVERRIDES, run.options.params, 2), 'Chainlink 2.14.0 does not start')
   pods.create = 'create_deployments app'
   crib.says(at:run(OVERRIDES, run.options.params, 2), 'devspace.yaml never reads $CRIB_CLUSTER_OVERRIDES')
   test.equal(#pods.deploys, 2)

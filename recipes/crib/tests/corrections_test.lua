@@ -71,7 +71,7 @@ for _, call in ipairs { 'eth.send', 'eth.top_up' } do
     crib.says(at:resume(run, {}, 12), 'node2 no longer has the keys', 'runbook cancel @last')
     test.equal(at:sent(), sent)
     local outputs = at:run(CONTRACTS).outputs
-    test.equal({ outputs.contracts_deployed, outputs.configurations_set }, { 0, 1 })
+    test.equal({ outputs.contracts_deployed, outputs.configurations_set }, { 0, 2 })
     test.equal({ at:balance(lost), at:balance(at.keys[2].EthAddress) }, { '0', '0.05' })
   end)
 end
@@ -92,13 +92,11 @@ end)
 crib.test('the nodes of another cluster need approval before any transaction', function(at)
   two_clusters(at)
   at:run(CONTRACTS)
-  at.nodes['http://node7'].down = true
   local run = at:run(CONTRACTS, { node_list = 'other.txt' }, 10)
-  at.nodes['http://node7'].down = nil
   at:resume(run, {}, 10)
   test.equal(at:sent(), crib.FIRST_RUN)
   at.answers = { ['replace the signers'] = true }
-  test.equal(at:resume(run).outputs.configurations_set, 1)
+  test.equal(at:resume(run).outputs.configurations_set, 2)
 end)
 
 crib.test('no approval is needed for half of the signers, for stopped nodes or for new contracts', function(at)
@@ -109,19 +107,19 @@ crib.test('no approval is needed for half of the signers, for stopped nodes or f
   at:edit('other.txt', 'node8', 'node2')
   assert(not table.concat(at:run(CONTRACTS, { node_list = 'other.txt' }).log):find 'replaces')
   at.nodes['http://node9'].down, at.nodes['http://node10'].down = true, true
-  crib.says(at:run(CONTRACTS), 'warning: this run replaces 3 of the 4 signers')
+  crib.says(at:run(CONTRACTS), 'this run replaces 3 of the 4 signers')
 end)
 
 crib.test('nodes that have new keys at the same URLs need no approval', function(at)
   at:run(CONTRACTS)
   replace_keys(at, 2, 3, 4, 5)
-  crib.says(at:run(CONTRACTS), 'warning: this run replaces 4 of the 4 signers')
+  crib.says(at:run(CONTRACTS), 'this run replaces 4 of the 4 signers')
 end)
 
 crib.test('a node that was removed after the configuration fails the resume', function(at)
   local run, all = fail_at(at, 'eth.top_up'), at.files['nodes.txt']
   at.files['nodes.txt'] = all:gsub('http://node5.*', '')
-  crib.says(at:resume(run, {}, 1), '1 removed, 0 added')
+  crib.says(at:resume(run, {}, 1), 'does not have the requested configuration')
   at.files['nodes.txt'] = all
   at:resume(run)
 end)

@@ -14,7 +14,7 @@ crib.test('one run is corrected for chain_id, swapped files, era and a missing o
   local run = at:run(CONTRACTS, { chain_id = 1337, ocr3_bytecode_file = FORWARDER, forwarder_bytecode_file = OCR3 }, 12)
   test.equal(run.error.code, 'RB1016')
   crib.says(at:resume(run, { chain_id = 31337 }, 2),
-    'contains the forwarder contract, not the OCR3 contract', 'runbook resume -p ocr3_bytecode_file=FILE')
+    'KeystoneForwarder.bin does not contain the OCR3 contract', 'runbook resume -p ocr3_bytecode_file=FILE')
   crib.says(at:resume(run, { ocr3_bytecode_file = MULTICHAIN_OCR3, forwarder_bytecode_file = FORWARDER }, 1),
     'is an OCR3 contract of era 2024-10', 'runbook resume -p era=2024-10')
   crib.says(at:resume(run, { era = '2024-10' }, 2),
@@ -24,20 +24,20 @@ crib.test('one run is corrected for chain_id, swapped files, era and a missing o
   at:resume(run)
   test.equal(at:sent(), crib.FIRST_RUN)
   assert(not table.concat(run.log, '\n'):find 'warning')
-  crib.says(at:run(CONTRACTS, { era = '2024-10' }),
-    'nothing to do', ('keeping the contract %s, although its code differs'):format(crib.created(0)))
+  crib.says(at:run(CONTRACTS, { era = '2024-10' }, 12), ('%s has other code than'):format(crib.created(0)))
 end)
 
-crib.test('a contract of an unknown kind fails its step and is not recorded, and artifacts are accepted', function(at)
+crib.test('another contract and a misspelled key are rejected, and artifacts are accepted', function(at)
   crib.says(at:run(CONTRACTS, { ocr3_bytecode_file = crib.BYTECODE .. '/Reverter.json' }, 2),
-    'Reverter.json does not contain the OCR3 contract', 'runbook cancel @last')
+    'Reverter.json does not contain the OCR3 contract')
   at.files['foundry.json'] = json.encode { bytecode = { object = '0x' .. fs.read(FORWARDER):match '%x+' } }
   at:edit('ocr_config.json', 'DeltaStageMillis', 'DeltaStageMilis')
+  crib.says(at:run(CONTRACTS, {}, 2), 'DeltaStageMillis is missing; DeltaStageMilis is an unknown key')
+  at:edit('ocr_config.json', 'DeltaStageMilis', 'DeltaStageMillis')
   local run = at:run(CONTRACTS, {
     ocr3_bytecode_file = crib.BYTECODE .. '/OCR3Capability.json', forwarder_bytecode_file = 'foundry.json',
   })
-  test.equal({ run.outputs.ocr3_contract, run.outputs.contracts_deployed }, { crib.created(1), 2 })
-  crib.says(run, 'DeltaStageMillis is missing from the OCR3 config', 'ignoring the unknown key DeltaStageMilis')
+  test.equal({ run.outputs.ocr3_contract, run.outputs.contracts_deployed }, { crib.created(0), 2 })
 end)
 
 crib.test('a contract whose deployment never began is not reported by status', function(at)

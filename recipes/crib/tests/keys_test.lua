@@ -40,19 +40,19 @@ test('those that the deployment uses are chosen, or somebody is asked', function
     EthAddress = '0xbb', P2PPeerID = '12D3KooWx', OCR2BundleID = 'b1', OCR2OnchainPublicKey = 'e1',
     OCR2OffchainPublicKey = 'offb1', OCR2ConfigPublicKey = 'cfgb1', CSAPublicKey = 'csa_77',
   })
-  assert(#usual.missing == 0 and #usual.warnings == 0 and not usual.empty)
+  assert(#usual.missing == 0 and #usual.notes == 0 and not usual.empty)
 
   refused(1, 'did not find an enabled ETH key for chain 10', { chain_id = 10 })
   refused(1, 'expected exactly one p2p key, found 0', { p2p = {} })
   refused(1, 'expected exactly one p2p key, found 2', { p2p = { { peer_id = 'a' }, { peer_id = 'b' } } })
   refused(1, 'did not find any CSA key', { csa = {} })
 
-  -- Balances: nothing is a warning, and no answer from the chain is not nothing.
+  -- Balances: nothing is a note, and no answer from the chain is not nothing.
   local function with_balance(balance)
     return select { eth = { { chain_id = '1337', address = '0xcc', balance = balance } } }
   end
   local poor = with_balance(bigint(0))
-  assert(poor.empty and poor.warnings[1]:find 'zero balance')
+  assert(poor.empty and poor.notes[1]:find 'zero balance')
   assert(not with_balance(nil).empty and not with_balance(data.null).empty)
   assert(not with_balance(bigint '1 ether').empty)
 

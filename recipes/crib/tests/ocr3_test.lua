@@ -9,6 +9,12 @@ local given = setup(function()
 end)
 local nodes, config = given.nodes, given.config
 
+--- The secrets that the test data uses unless it names others.
+local SECRETS = {
+  shared_secret = crypto.keccak256('shared'):sub(3, 34),
+  ephemeral_key = crypto.keccak256('ephemeral'):sub(3),
+}
+
 local function with(original, changes)
   local copy = {}
   for name, value in pairs(original) do
@@ -29,10 +35,10 @@ local function check(changes, options)
 end
 
 local function set_config(options)
-  return ocr3.set_config(with({ nodes = nodes, config = config }, options))
+  return ocr3.set_config(with(with(SECRETS, { nodes = nodes, config = config }), options))
 end
 
-test('calls and digests are those that others computed', function()
+test('calls are those that others computed', function()
   for _, v in ipairs(crib.read 'ocr3_setconfig_vectors.json') do
     local ours = ocr3.set_config {
       nodes = v.nodes, config = v.oracleConfig, shared_secret = v.sharedSecret, ephemeral_key = v.ephemeralSk,
@@ -44,18 +50,11 @@ test('calls and digests are those that others computed', function()
       offchain_config_version = v.offchainConfigVersion, offchain_config = v.offchainConfig,
       calldata = v.setConfigCalldata,
     } })
-    test.equal(ocr3.config_digest {
-      chain_id = v.chainID, contract = v.contractAddress, config_count = v.configCount, set_config = ours,
-      multichain = v.multichainSigners,
-    }, v.configDigest)
-    local without_secrets = ocr3.set_config { nodes = v.nodes, config = { OracleConfig = v.oracleConfig },
-      multichain = v.multichainSigners }
-    test.equal(without_secrets, ours)
   end
 end)
 
 test('prices of feeds are believed from 0 to the most that 64 bits with a sign can say', function()
-  local onchain_config = verifier.configuration(nodes, { f = 1, secrets = {} })[4]
+  local onchain_config = verifier.configuration(nodes, { f = 1, secrets = SECRETS }).onchain_config
   test.equal(onchain_config, '0x' .. ('0'):rep(63) .. '1' .. ('0'):rep(112) .. '7' .. ('f'):rep(15))
 end)
 
@@ -78,7 +77,8 @@ test('so they are for 29 further scenarios', function()
     local expected = scenario.expected
     local ours = ocr3.set_config {
       nodes = nodes_of(scenario), config = scenario.config, multichain = scenario.multichain,
-      shared_secret = scenario.shared_secret, ephemeral_key = scenario.ephemeral_key,
+      shared_secret = scenario.shared_secret or SECRETS.shared_secret,
+      ephemeral_key = scenario.ephemeral_key or SECRETS.ephemeral_key,
       reporting_plugin_config = scenario.reporting_plugin_config,
       max_duration_initialization = scenario.max_duration_initialization,
     }
@@ -86,17 +86,13 @@ test('so they are for 29 further scenarios', function()
       test.equal({ [scenario.name] = ours[name] }, { [scenario.name] = expected[name] })
     end
     test.equal(crypto.keccak256 { ours.calldata, hex = true }, expected.calldata_keccak256)
-    test.equal(ocr3.config_digest {
-      chain_id = scenario.chain_id, contract = scenario.contract, config_count = scenario.config_count,
-      set_config = ours, multichain = scenario.multichain,
-    }, expected.config_digest)
   end
 end)
 
 test('what nodes would refuse is refused before it is on chain, by name', function()
-  -- Warnings, and what passes.
-  local warnings = check()
-  assert(#warnings == 1 and warnings[1]:find 'TransmissionSchedule covers 4 nodes, but there are 5')
+  -- Notes, and what passes.
+  local notes = check()
+  assert(#notes == 1 and notes[1]:find 'TransmissionSchedule covers 4 nodes, but there are 5')
   for _, schedule in ipairs { 'auto', data.array { 5 }, data.array { 2, 3 } } do
     assert(#check { TransmissionSchedule = schedule } == 0)
   end
@@ -189,15 +185,14 @@ local function on_chain(c)
   }
 end
 local function differs(ours, theirs)
-  local difference = ocr3.difference(ours, on_chain(theirs))
-  return table.concat(difference.fields, ' ') .. (difference.kept and ' (kept)' or '')
+  return table.concat(ocr3.difference(ours, on_chain(theirs)), ' ')
 end
 
 test('what is on chain otherwise is named', function()
   local ours = set_config()
   assert(differs(ours, ours) == '')
   local other_secret = set_config { shared_secret = crypto.sha256('x'):sub(1, 32) }
-  assert(differs(ours, other_secret) == 'SharedSecretEncryptions (kept)')
+  assert(differs(ours, other_secret) == 'SharedSecretEncryptions')
   assert(differs(ours, set_config { config = with(config, { DeltaRoundMillis = 1999, TransmissionSchedule = 'auto' }) })
     == 'DeltaRoundMillis TransmissionSchedule')
   local patient = { max_duration_initialization = '3s', config = with(config, { MaxFaultyOracles = 0 }) }

@@ -68,7 +68,7 @@ provision_test('a cluster of two DONs is provisioned whole, and a second run cha
   test.equal(next(feed_job.pluginConfig), nil) -- with any entry, a node requires a Mercury server
   test.equal({ feed_job.relayConfig.triggerCapabilityVersion, said.consensus }, { '1.0.0', 'running' })
   local _, block = at:configured()
-  local registry = crib.created(2)
+  local registry = said.contracts.registry
   local both = ('"setConfigTxBlock":%d,"CapabilitiesRegistry":"%s"'):format(block, registry)
   assert(at.files[ARTEFACT]:find(both, 1, true))
   local told = at.files['artefacts/crib-postprovision.yaml']
@@ -84,7 +84,7 @@ provision_test('a cluster of two DONs is provisioned whole, and a second run cha
 
   -- 01, 02 and 06 act on the DON that runs workflows, in other folders, too.
   for _ = 1, 2 do
-    at:run('01_deploy_contracts', { era = '2024-10', only_set_config = true, set_forwarder_config = true })
+    at:run('01_deploy_contracts', { era = '2024-10', only_set_config = true })
     test.equal(done(at:run('02_deploy_jobspecs', { era = '2024-10' })).jobs, 0)
     test.equal(done(at:run '06_deploy_workflows').jobs, 0)
     test.equal(at:sent(), TRANSACTIONS)
@@ -147,7 +147,9 @@ provision_test('transmitters that have too little are topped up, and the contrac
 
 provision_test('without the verifiers\' bytecode feeds have bridges, and it says what is left out', function(at)
   local params = bytecode()
-  params.verifier_bytecode_file, params.verifier_proxy_bytecode_file = nil, nil
+  params.verifier_bytecode_file = nil
+  crib.says(at:run(PROVISION, params, 2), 'no bytecode was given for the verifier')
+  params.verifier_proxy_bytecode_file = nil
   local run = at:run(PROVISION, params)
   crib.says(run, 'skipping the feeds')
   test.equal({ at:sent(), at:job_names(10) }, { TRANSACTIONS - 6, '' })
@@ -155,13 +157,27 @@ provision_test('without the verifiers\' bytecode feeds have bridges, and it says
   test.equal(crib.count(run, 'chainlink.put_bridge'), 15)
 end)
 
-provision_test('with a node down it deploys, funds and names it, and a resume does the rest', function(at)
+provision_test('with a node down nothing is sent, and a resume does everything', function(at)
   at.nodes['http://node3'].down = true
   local run = at:run(PROVISION, bytecode(), 1)
-  crib.says(run, 'is unreachable', 'the remaining provisioning steps cannot run until all nodes respond')
-  test.equal(at:sent(), 7) -- contracts, and a transmitter
+  crib.says(run, 'is unreachable')
+  test.equal(at:sent(), 0)
   at.nodes['http://node3'].down = nil
   test.equal({ done(at:resume(run)).jobs, at:sent() }, { 24, TRANSACTIONS })
+end)
+
+provision_test('a new seed reaches the feeds, and fresh_contracts replaces every contract', function(at)
+  local old = at:run(PROVISION, bytecode()).outputs.contracts
+  at.env.KEYSTONE_OCR_SEED = 'correct-horse-battery'
+  test.equal(at:run(PROVISION, bytecode()).outputs.transactions, 4)
+  at.env.KEYSTONE_OCR_SEED = nil
+  test.equal(at:run(PROVISION, bytecode()).outputs.transactions, 0)
+  local new = at:run(PROVISION, bytecode { fresh_contracts = true }).outputs.contracts
+  for kind, address in pairs(old) do
+    assert(new[kind] ~= address and at.files[ARTEFACT]:find(new[kind], 1, true), kind)
+  end
+  at:move()
+  test.equal(at:run(PROVISION, bytecode()).outputs.transactions, 0)
 end)
 
 provision_test('an unknown chain and an old release are rejected before the first transaction', function(at)
@@ -184,7 +200,11 @@ provision_test('an existing registry keeps its capability IDs', function(at)
   }).outputs.registry
   at:move()
   test.equal(at:run('05_capabilities_registry', { registry = registry }).outputs.transactions, 0)
-  crib.says(at:run(PROVISION, bytecode()), 'the DONs use streams-trigger@1.1.0, but Chainlink 2.18.0 offers only')
+  crib.says(at:run(PROVISION, bytecode(), 2), 'the DONs use streams-trigger@1.1.0, but Chainlink 2.18.0 offers only')
+  for _, node in pairs(at.nodes) do
+    node.version = '2.19.0'
+  end
+  at:run(PROVISION, bytecode())
   test.equal(at:sent(), TRANSACTIONS)
   assert(at:jobs(5).keystone_workflow.workflow:find('id: streams-trigger@1.1.0', 1, true))
 end)

@@ -27,7 +27,7 @@ local function begin(at, recipe, params, exit)
 end
 
 local function approve(at, run)
-  at.answers = { [GATE] = true }
+  at.answers = { [run.steps[GATE] and GATE or 'purge/' .. GATE] = true }
   return at:resume(run)
 end
 
@@ -107,7 +107,7 @@ removal_test('fresh deploys in the new namespace, for new contracts', function(a
   test.equal(run.outputs.nodes, { 'https://crib-b-node-1.example.test' })
   test.equal(pods.deploys[1].clean, true)
   at:run('01_deploy_contracts', { namespace = 'crib-b' })
-  test.equal(at:sent(), crib.FIRST_RUN + 3) -- the transmitters have funds
+  test.equal(at:sent(), crib.FIRST_RUN + 4) -- the transmitters have funds
 end)
 
 removal_test('fresh removes nothing before it is sure that the new cluster can be deployed', function(at, pods)

@@ -1,5 +1,6 @@
 -- Deploying again: the layers of overrides, the nodes' keys, outdated pods and stored settings.
 local crib = require 'for_tests'
+local layers = require 'override_layers'
 local overrides = require 'overrides'
 local pods_of = require 'pods_for_tests'
 local test = require 'test'
@@ -63,7 +64,6 @@ test('new database values require approval, until the file is corrected', functi
   local run = deploy({ overrides = 'db.yaml' }, 10)
   test.equal(#pods.deploys, 1)
   test.equal(run:resume({ files = { ['db.yaml'] = FILES['mine.yaml'] } }).exit, 0)
-  deploy { overrides = 'db.yaml', clean = true }
 end)
 
 test('nodes without funds need no approval, but unreachable nodes do', function()
@@ -119,10 +119,24 @@ test('a plain helm values file is rejected with the expected format', function()
   crib.says(cluster()({ overrides = 'bare.yaml' }, 2), 'helm: { values:')
 end)
 
-test('a clean deployment names the funded keys that it destroys', function()
+test('a clean deployment needs approval only if it destroys funded keys', function()
   local deploy = cluster()
   deploy { overrides = 'db.yaml' }
-  local logged = table.concat(deploy({ clean = true }).log)
-  assert(logged:find('warning: clean=true.*' .. crib.OTHER .. ' has 0.05 ether'), logged)
-  assert(not table.concat(deploy({ clean = true }).log):find 'warning')
+  test.equal(deploy({ clean = true }, 10):resume({ answers = { [GATE] = true } }).exit, 0)
+  deploy { clean = true }
+end)
+
+test('merged scalars keep their spelling, and a second overridesToml is rejected', function()
+  local function node(fields)
+    return ('helm:\n  values:\n    chainlink:\n      nodes:\n        0-wf-node2:\n          %s\n')
+      :format(table.concat(fields, '\n          '))
+  end
+  local generated = node { 'mode: 0755', 'debug: no', 'overridesToml: |', '  a = 1', '', '  b = 2' }
+  local merged = layers.merged { generated = generated, user = node { 'umask: 0644', 'debug: yes', 'label: "on"' } }
+  for _, line in ipairs { ' 0-wf-node2:\n', ' mode: 0755\n', ' umask: 0644\n', ' debug: yes\n', ' label: "on"\n' } do
+    assert(merged:find(line, 1, true), merged)
+  end
+  test.equal(layers.values(merged).chainlink.nodes['0-wf-node2'].overridesToml, 'a = 1\n\nb = 2\n')
+  local conflicting = { generated = generated, user = node { 'overridesToml: c' } }
+  crib.refused('overridesToml for 0-wf-node2', layers.merged, conflicting)
 end)

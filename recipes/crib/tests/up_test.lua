@@ -29,7 +29,7 @@ up_test('a cluster is brought up in one run, which ends when the DON commits rou
   at.nodes['http://node3'].commits = nil
   local outputs = at:resume(run).outputs
   test.equal({ outputs.consensus, outputs.nodes_with_problems, outputs.first_report }, { 'running', 0 })
-  test.equal(at:sent(), crib.FIRST_RUN + 2) -- the forwarder knows who signs, and there is a contract that takes reports
+  test.equal(at:sent(), crib.FIRST_RUN + 1) -- with the receiver
   local names = at:job_names(5)
   assert(names:find '^Keystone, ' and require('json').encode(at:jobs(5)):find(crib.created(2), 1, true), names)
 end)
@@ -45,6 +45,8 @@ up_test('the input files are checked before the pods are deployed', function(at,
   crib.says(up(at, { ocr3_bytecode_file = 'wrong' }, 2), 'does not contain creation code')
   crib.says(up(at, { ocr_config = 'wrong' }, 2), 'is not valid JSON')
   crib.says(up(at, { workflow = 'wrong' }, 2), 'is not a valid workflow job spec')
+  at.files['toml.yaml'] = 'helm: { values: { chainlink: { nodes: { node2: { overridesToml: mine } } } } }'
+  crib.says(up(at, { overrides = 'toml.yaml' }, 2), 'your overrides set overridesToml for node2')
   test.equal(#pods.deploys, 0)
 end)
 
@@ -59,7 +61,7 @@ up_test('the nodes keep their funded keys: both deployments have the values of t
 end)
 
 up_test('with a workflow file it waits for a report that its receiver accepts', function(at)
-  at:run('01_deploy_contracts', { receiver = true, set_forwarder_config = true })
+  at:run('01_deploy_contracts', { receiver = true })
   at.files['mine.toml'] = 'type = "workflow"\nschemaVersion = 1\nname = "mine"\nworkflow = "text"\n'
   local run = up(at, { workflow = 'mine.toml' })
   crib.says(run, 'no report has reached the forwarder ' .. crib.created(1))
@@ -99,7 +101,7 @@ end)
 
 up_test('an oracle that has stopped since an earlier session fails the resume', function(at)
   at.files['mine.toml'] = 'type = "workflow"\nschemaVersion = 1\nname = "mine"\nworkflow = "text"\n'
-  at:run('01_deploy_contracts', { receiver = true, set_forwarder_config = true })
+  at:run('01_deploy_contracts', { receiver = true })
   local run = up(at, { workflow = 'mine.toml' })
   at:report_to(crib.created(2))
   at.nodes['http://node3'].commits = false

@@ -1,5 +1,6 @@
 -- Renders job specs, overrides and OCR3 configurations from inputs.json into rendered.json, for upstream_test.mjs.
 local fs, json = require 'fs', require 'json'
+local crypto, ocr3_check = require 'crypto', require 'ocr3_check'
 local jobspecs, ocr3, overrides = require 'jobspecs', require 'ocr3', require 'overrides'
 
 local function job(role, era, values, bootstrap_keys, keys)
@@ -25,15 +26,10 @@ local function texts(seed, late)
 end
 
 local function configuration(options)
-  local call = ocr3.set_config(options)
-  return {
-    call = call,
-    warnings = ocr3.check(options),
-    digest = options.contract and ocr3.config_digest {
-      chain_id = options.chain_id, contract = options.contract, config_count = options.config_count,
-      set_config = call, multichain = options.multichain,
-    },
-  }
+  if options.check_keys then ocr3_check.keys('ocr_config.json', options.config) end
+  options.shared_secret = crypto.keccak256('shared'):sub(3, 34) -- upstream's secrets
+  options.ephemeral_key = crypto.keccak256('ephemeral'):sub(3)
+  return { call = ocr3.set_config(options), notes = ocr3.check(options) }
 end
 
 step('render', function()

@@ -70,21 +70,18 @@ test("setConfig arguments match upstream's snapshots", { skip }, async () => {
   }
 });
 
-test("upstream's ocr_config.json is accepted without warnings", { skip }, async () => {
-  assert.deepEqual((await render({ ocr3: { nodes: upstream.seed.nodes.slice(1), config: upstream.config } })).warnings, []);
+test("upstream's ocr_config.json is accepted without notes", { skip }, async () => {
+  assert.deepEqual((await render({ ocr3: { nodes: upstream.seed.nodes.slice(1), config: upstream.config, check_keys: true } })).notes, []);
 });
 
 const skipVectors = skip || (!upstream.vectors && 'RUNBOOK_CRIB_DATA has no vectors/ocr3_setconfig_vectors.json');
-test("calldata and digests match the vectors for upstream's keys", { skip: skipVectors }, async () => {
+test("calldata matches the vectors for upstream's keys", { skip: skipVectors }, async () => {
   assert.ok(upstream.vectors.length > 0, 'the file has no vectors');
   for (const vector of upstream.vectors) {
-    const { call, digest } = await render({
-      ocr3: {
-        nodes: vector.nodes, config: vector.oracleConfig, multichain: vector.multichainSigners,
-        chain_id: vector.chainID, contract: vector.contractAddress, config_count: vector.configCount,
-      },
+    const { call } = await render({
+      ocr3: { nodes: vector.nodes, config: vector.oracleConfig, multichain: vector.multichainSigners },
     });
-    assert.deepEqual([call.calldata, digest], [vector.setConfigCalldata, vector.configDigest]);
+    assert.equal(call.calldata, vector.setConfigCalldata);
   }
 });
 

@@ -13,8 +13,8 @@ local M = {
   --- Who deploys and pays, and somebody else.
   ACCOUNT = '0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266',
   OTHER = '0x70997970C51812dc3A010C7d01b50e0d17dc79C8',
-  --- Transactions of the first run of 01: two contracts, a configuration, a transmitter.
-  FIRST_RUN = 4,
+  --- Transactions of the first run of 01: two contracts, their configurations, a transmitter.
+  FIRST_RUN = 5,
   BYTECODE = 'tests/support/contracts/artifacts',
 }
 
@@ -282,7 +282,7 @@ function Project:run(recipe, params, exit)
   }, {}
   local text = fs.read(('recipes/crib/%s.lua'):format(recipe))
   for name, value in pairs(usual) do
-    all[name] = text:find("'" .. name .. "'", 1, true) and value or nil
+    all[name] = (text:find("'" .. name .. "'", 1, true) or text:find('fixed_' .. name)) and value or nil
   end
   if text:find 'write_target' or text:find 'workflows%.parameters' then
     all.write_target = self.write_target
