@@ -1,4 +1,4 @@
--- Deletes jobs by name on several Chainlink nodes, after approval. A short model of crib/04_delete_ocr3_jobs.
+-- Deletes jobs by name on several Chainlink nodes, after approval.
 --
 --   runbook test examples/32_delete_jobs_test.lua
 --   NODE_PASSWORD=… runbook run examples/32_delete_jobs.lua -p nodes=URL,URL -p email=EMAIL -p names=Keystone

@@ -59,7 +59,7 @@ const RECIPES = {
     start: CONTRACTS,
     steps: 20,
     input: { file: 'ocr_config.json', until: 'set the OCR3 configuration', correction: (text) => text.replace(/("DeltaGraceMillis": *)\d+/, '$1123') },
-    check: async () => assert.equal(await project.transactionCount(), 7, '2 contracts, 1 configuration and 4 payments'),
+    check: async () => assert.equal(await project.transactionCount(), 8, '2 contracts, 2 configurations and 4 payments'),
   })),
 
   'crib/04_delete_ocr3_jobs': (t, work) => withCrib(async (project) => {

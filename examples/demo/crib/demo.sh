@@ -24,11 +24,9 @@ KEYSTONE_OCR_SEED=$(field seed "$started")
 export KEYSTONE_ACCOUNT_KEY KEYSTONE_OCR_SEED KEYSTONE_ETH_HTTP_URL="$chain_url" DEVSPACE_NAMESPACE=crib-demo
 
 section 'The recipe'
-say 'A recipe is a Lua script. This one sends three transactions: it deploys two contracts (OCR3 and forwarder;
-  receiver is optional), and configures OCR3.'
-excerpt recipes/crib/01_deploy_contracts.lua "contracts:deploy 'ocr3'" 'contracts:write_addresses'
-say 'Each call runs a step: a named function whose result runbook saves.'
-excerpt recipes/crib/lib/contract_steps.lua 'function Steps:write_addresses' 'end'
+say 'A recipe is a Lua script. This one sends four transactions: it deploys two contracts (OCR3 and forwarder), and
+  configures both. Each step is a named function whose result runbook saves.'
+excerpt recipes/crib/01_deploy_contracts.lua 'local forwarder = ' 'end)'
 pause 'run the recipe'
 
 section 'Run it, and kill it while a transaction is in flight'
@@ -41,7 +39,7 @@ section 'Resume: keep the finished steps, and look up the interrupted transactio
 run runbook resume
 
 section 'Ask the chain what was sent'
-check_chain 3 2
+check_chain 4 2
 pause 'give each node a job, and delete the jobs with another recipe'
 
 section 'Another recipe: delete the job that the demo has just given each node'

@@ -88,7 +88,7 @@ test('a namespace that is gone counts as purged', function()
     local purged = run('purge', { new_namespace = 'crib-b', return_to = return_to or nil })
     test.equal(purged.error, nil)
     assert(pods.cluster.state()['namespace/crib-b'])
-    test.equal(table.concat(purged.log):find 'warning: .* cannot return' ~= nil, return_to ~= false)
+    test.equal(table.concat(purged.log):find 'cannot return' ~= nil, return_to ~= false)
   end
 end)
 

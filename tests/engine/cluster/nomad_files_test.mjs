@@ -42,7 +42,7 @@ test('crib/01_deploy_contracts is killed after it wrote deployed_contracts.json,
 
   await site.reaches(run, 'submitted');
   assert.ok((await site.exits(0, 'resume', run)).includes(`runbook files ${run} --download`));
-  assert.equal(await crib.transactionCount(), 7, 'two contracts, one configuration and four transmitters');
+  assert.equal(await crib.transactionCount(), 8, 'two contracts, two configurations and four transmitters');
 
   await exits(0, site.bob, 'files', run, '--download');
   const { ocrContract, forwarderContract, setConfigTxBlock } = JSON.parse(site.bob.read(ADDRESSES));

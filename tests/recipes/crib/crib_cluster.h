@@ -34,8 +34,8 @@ class CribChain {
 /// Exit code of a run that SIGKILL has ended.
 inline constexpr int kKilled = 128 + 9;
 inline constexpr const char* kContracts = "01_deploy_contracts";
-/// Transactions of its first run: two contracts, a configuration, four transmitters.
-inline constexpr int kFullRun = 7;
+/// Transactions of its first run: two contracts, two configurations, four transmitters.
+inline constexpr int kFullRun = 8;
 
 /// "127.0.0.1:PORT", where no connection is taken: as of a server that was stopped. The port is
 /// this program's own until it ends.

@@ -207,8 +207,8 @@ TEST_CASE("A cluster is brought up in a real Kubernetes, once, however often up 
     RealCluster at(chain);
     check_succeeds(at.cluster().run(kUp, up));
     expected = at.state();
-    // The forwarder knows who signs, and there is a contract that takes reports.
-    CHECK(expected.at("transactions") == kFullRun + 2);
+    // There is also a contract that takes reports.
+    CHECK(expected.at("transactions") == kFullRun + 1);
     CHECK(expected.at("lives") == "2130-01-31T120000Z");
     CHECK_THAT(expected.at("told").get<std::string>(),
                ContainsSubstring(CribCluster::forwarder_address()));

@@ -15,7 +15,7 @@ const TRANSACTIONS = 8;
 
 async function deployContracts(project, url) {
   await project.run(0, 'run', 'recipes/crib/01_deploy_contracts', '--no-input', ...parameters({
-    rpc_url: url, node_list: 'nodes.txt', era: '2024-06', set_forwarder_config: true,
+    rpc_url: url, node_list: 'nodes.txt', era: '2024-06',
     ocr3_bytecode_file: 'OCR3Capability.bin', forwarder_bytecode_file: 'KeystoneForwarder.bin',
   }));
   return JSON.parse((await project.run(0, 'status', '--output', 'json')).stdout).outputs;

@@ -24,5 +24,5 @@ test('04 deletes the jobs of the nodes that respond, and a resume deletes only t
     await project.run(0, 'resume');
     assert.deepEqual(await counts('jobs_deleted'), [1, 1, 1, 1, 1]);
     assert.deepEqual(await counts('jobs_created'), [1, 1, 1, 1, 1]);
-    assert.equal(await project.transactionCount(), 7, '2 contracts, 1 configuration and 4 payments');
+    assert.equal(await project.transactionCount(), 8, '2 contracts, 2 configurations and 4 payments');
   }));

@@ -29,16 +29,16 @@ test('plan predicts 01, then finds nothing to do, then finds a drained transmitt
 
     const rehearsed = await plan(project, 4, '--fork');
     assert.deepEqual(rehearsed.transactions.map((call) => call.primitive),
-      ['eth.deploy', 'eth.deploy', 'eth.send', ...Array(4).fill('eth.top_up')], JSON.stringify(rehearsed, null, 1));
+      ['eth.deploy', 'eth.deploy', 'eth.send', 'eth.send', ...Array(4).fill('eth.top_up')], JSON.stringify(rehearsed, null, 1));
     assert.equal(rehearsed.complete, true, JSON.stringify(rehearsed, null, 1));
     assert.equal(rehearsed.assumption, null);
     assert.match(rehearsed.transactions[2].note, /^setConfig\(signers = \[0x.*, f = 1, /);
-    assert.match(rehearsed.notes.join(), new RegExp(`${DEPLOYER} would spend 0\\.2\\d+ ether .*7 transactions`));
+    assert.match(rehearsed.notes.join(), new RegExp(`${DEPLOYER} would spend 0\\.2\\d+ ether .*8 transactions`));
     assert.match((await plan(project, 4)).notes.join(), /--fork.*would spend about 0\.2/);
     assert.match(rehearsed.transactions[2].text, /^eth.send setConfig, data 0x/);
     const { stdout } = await project.run(0, 'plan', ...RECIPE);
-    assert.match(stdout, /May also run[^]*set the OCR3 configuration.*eth.send[^]*would spend at least 0\.2/);
-    assert.doesNotMatch(stdout, /attempt to index|the oracles have changed/);
+    assert.match(stdout, /^deploy the OCR3 contract$[^]*^set the OCR3 configuration$[^]*^configure the forwarder$[^]*^fund transmitters/m);
+    assert.doesNotMatch(stdout, /attempt to /);
     assert.deepEqual(await project.sideEffects(), before);
     assert.equal(await project.rpc('eth_blockNumber'), '0x0');
     assert.equal(existsSync(file), false);

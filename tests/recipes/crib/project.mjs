@@ -1,7 +1,7 @@
 // A project directory for the crib recipes, with its own anvil and fake Chainlink nodes.
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
@@ -112,6 +112,26 @@ export class Project {
 
   async transactionCount() {
     return Number(await this.rpc('eth_getTransactionCount', DEPLOYER, 'pending'));
+  }
+
+  /// The number of mined transactions that create a contract.
+  async contractCount() {
+    const numbers = [...Array(Number(await this.rpc('eth_blockNumber')) + 1).keys()];
+    const blocks = await Promise.all(numbers.map((number) => this.rpc('eth_getBlockByNumber', `0x${number.toString(16)}`, true)));
+    return blocks.flatMap((block) => block.transactions).filter((transaction) => !transaction.to).length;
+  }
+
+  /// Calls `work`, and then restores the chain and the project directory. The nodes keep their changes.
+  async andRestore(work) {
+    const [snapshot, copy] = [await this.rpc('evm_snapshot'), mkdtempSync(join(tmpdir(), 'crib-copy-'))];
+    cpSync(this.cwd, copy, { recursive: true });
+    try {
+      await work();
+    } finally {
+      await this.rpc('evm_revert', snapshot);
+      rmSync(this.cwd, { recursive: true });
+      renameSync(copy, this.cwd);
+    }
   }
 
   async nodeState(index) {

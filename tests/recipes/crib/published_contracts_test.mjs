@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { cpSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { test } from 'node:test';
 
 import { cache, runbook as program, top } from '../../support/paths.mjs';
@@ -40,7 +41,7 @@ async function checkStatus(project) {
 
 for (const [version, era, otherEra] of [['1.2.0', '2024-06', '2024-10'], ['1.3.0', '2024-10', '2024-06']]) {
   test(`01, 02, 06 and status work with ${version}`, () => withContracts(version, {}, async (project) => {
-    const rejected = await runbook(project, command('01_deploy_contracts', { ...FILES, era: otherEra, set_forwarder_config: true }), 1);
+    const rejected = await runbook(project, command('01_deploy_contracts', { ...FILES, era: otherEra }), 1);
     assert.match(rejected, new RegExp(`runbook resume -p era=${era}`));
     assert.equal(await project.transactionCount(), 0);
     await runbook(project, ['resume', '-p', `era=${era}`]);
@@ -53,7 +54,7 @@ for (const [version, era, otherEra] of [['1.2.0', '2024-06', '2024-10'], ['1.3.0
     // With an explicit era, the recipes want the same jobs. A second run changes nothing, even without the state.
     const before = await project.sideEffects();
     rmSync(join(project.cwd, '.runbook'), { recursive: true });
-    assert.doesNotMatch(await runbook(project, command('01_deploy_contracts', { ...FILES, era, set_forwarder_config: true })), /warning/);
+    assert.doesNotMatch(await runbook(project, command('01_deploy_contracts', { ...FILES, era })), /warning/);
     await runbook(project, command('02_deploy_jobspecs', { era }));
     await runbook(project, command('06_deploy_workflows', { era }));
     assert.deepEqual(await project.sideEffects(), before);
@@ -71,7 +72,8 @@ test('provision works with 1.3.0, and 06 keeps its workflow', () => withContract
   };
   assert.equal((await outputs(project, 'provision', files)).transactions, 20);
   const before = await project.sideEffects();
-  for (const recipe of ['provision', '02_deploy_jobspecs', '06_deploy_workflows']) await runbook(project, command(recipe));
+  await runbook(project, command('provision', files));
+  for (const recipe of ['02_deploy_jobspecs', '06_deploy_workflows']) await runbook(project, command(recipe));
   assert.deepEqual(await project.sideEffects(), before);
   await checkStatus(project);
 }));
@@ -96,6 +98,36 @@ test('01 resumes after a kill between the two bundles of a node', () =>
     assert.deepEqual((await project.sideEffects()).nodes[1].writes, { aptos_keys_created: 1, ocr2_keys_created: 2 });
   }));
 
+/// Kills a run whenever it starts a step or a side effect for the first time, and resumes it. Returns the number of kills.
+async function killAtEveryStep(project, args) {
+  const seen = new Set();
+  for (let kills = 0; ; kills++) {
+    const { child, ended } = project.start(program, ...(kills === 0 ? args : ['resume']), '--output', 'json');
+    for await (const line of createInterface({ input: child.stdout })) {
+      if (!line.endsWith('}')) continue; // the kill cut the line short
+      const { type, step } = JSON.parse(line);
+      if (!['step.started', 'call.begun'].includes(type) || seen.has(type + step)) continue;
+      if (!child.killed) seen.add(type + step);
+      child.kill('SIGKILL');
+    }
+    const { code, signal, stderr } = await ended;
+    if (signal !== 'SIGKILL') return assert.equal(code, 0, stderr), kills;
+    if (JSON.parse(await runbook(project, ['status', '@last', '--output', 'json'])).state === 'ok') return kills;
+  }
+}
+
+test('01 and 04 survive a kill at every step, without a question', (t) => withContracts('1.3.0', {}, async (project) => {
+  const contracts = command('01_deploy_contracts', { ...FILES, era: '2024-10', receiver: true });
+  t.diagnostic(`01: ${await killAtEveryStep(project, contracts)} kills`);
+  await runbook(project, ['plan', '--exit-code', ...contracts.slice(1)]);
+  await runbook(project, command('02_deploy_jobspecs', { consensus_timeout: '0s' }));
+  t.diagnostic(`04: ${await killAtEveryStep(project, command('04_delete_ocr3_jobs'))} kills`);
+  const { transactions, nodes } = await project.sideEffects();
+  assert.equal(transactions, 9, '3 contracts, 2 configurations and 4 payments');
+  const jobs = { jobs_created: 1, jobs_deleted: 1 };
+  assert.deepEqual(nodes.map((node) => node.writes), [jobs, ...Array(4).fill({ aptos_keys_created: 1, ocr2_keys_created: 1, ...jobs })]);
+}));
+
 test('the commands in the hints are accepted', () => withContracts('1.2.0', {}, async (project) => {
   assert.match(await runbook(project, command('02_deploy_jobspecs'), 2), /run "runbook cancel @last", then deploy it with crib\/01/);
   await runbook(project, ['cancel', '@last']);
@@ -110,5 +142,5 @@ test('the commands in the hints are accepted', () => withContracts('1.2.0', {}, 
   // The run has recorded its chain by now.
   await runbook(project, ['resume', '-p', 'chain_id=1337'], 12);
   await runbook(project, ['resume', '-p', 'chain_id=11155111']);
-  assert.equal(await project.transactionCount(), 7);
+  assert.equal(await project.transactionCount(), 8);
 }));

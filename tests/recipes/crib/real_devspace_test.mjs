@@ -102,7 +102,7 @@ clusterTest('up deploys a corrected chart, and the nodes keep their funded keys'
   assert.deepEqual([pods('app-db'), pods('app')], [databases, nodes]);
 });
 
-clusterTest('the nodes of the released version survive new values and a resume', 0, async ({ project, installation, pods, exits }) => {
+clusterTest('the nodes of the released version survive new values and a restart', 0, async ({ project, installation, pods, exits }) => {
   installation.installReleased();
   await exits(0, ['run', 'crib/preprovision']);
   await exits(0, deploy({ overrides: 'artefacts/crib-preprovision.yaml' }));
@@ -114,7 +114,8 @@ clusterTest('the nodes of the released version survive new values and a resume',
   await interruptInHook(project, installation, deploy());
 
   installation.installCurrent();
-  await exits(0, ['resume']);
+  await exits(0, ['cancel', '@last']);
+  await exits(0, deploy());
   const restarted = pods('app');
   assert.deepEqual(restarted.filter((pod) => nodes.includes(pod)), [], 'these pods have the old URL');
   await exits(0, deploy({ overrides: 'mine.yaml' }));

@@ -91,7 +91,7 @@ test('one DON commits rounds after the quick start, and after its jobs are repla
 
     const sent = await project.transactionCount();
     await run([...contracts, '-p', 'fresh_contracts=true'], secondCall('eth.deploy'));
-    assert.equal(await project.transactionCount(), sent + 3);
+    assert.equal(await project.transactionCount(), sent + 4);
     assertRunning(await run(jobs, secondCall('chainlink.replace_job')));
     await run(deleteJobs, (event) => event.type === 'step.finished' && /^delete jobs\/[^/]+$/.test(event.step));
     assertRunning(await run(jobs, secondCall('kubectl.rollout_restart')));

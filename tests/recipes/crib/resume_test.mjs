@@ -13,7 +13,6 @@ const command = (name, values) => ['run', join(top, 'recipes/crib', name), ...pa
 const CONTRACTS = command('01_deploy_contracts', {
   ocr3_bytecode_file: join(top, 'tests/support/contracts/artifacts/OCR3Capability.bin'),
   forwarder_bytecode_file: join(top, 'tests/support/contracts/artifacts/KeystoneForwarder.bin'),
-  set_forwarder_config: true,
 });
 const JOBS = command('02_deploy_jobspecs', { consensus_timeout: '1s' });
 const DELETE = command('04_delete_ocr3_jobs');
@@ -57,11 +56,11 @@ test('killed runs resume without a question, and have the same side effects', as
 
 test('a configuration that is corrected after setConfig stops the resume, and the suggested command sends it', () => inProject(async (project) => {
   const correct = readFileSync(join(project.cwd, 'ocr_config.json'), 'utf8');
-  project.write('ocr_config.json', correct.replace('DeltaGraceMillis', 'DeltaGraceMilis'));
+  project.write('ocr_config.json', correct.replace('"DeltaGraceMillis": 400', '"DeltaGraceMillis": 40'));
   await project.run(0, ...CONTRACTS, '--until', 'set the OCR3 configuration');
   project.write('ocr_config.json', correct);
-  assert.match((await project.run(11, 'resume')).output, /--from 'set the OCR3 configuration'/);
-  await project.run(0, 'resume', '--from', 'set the OCR3 configuration', '--yes');
+  assert.match((await project.run(11, 'resume')).output, /--from 'compare the OCR3 configuration'/);
+  await project.run(0, 'resume', '--from', 'compare the OCR3 configuration', '--yes');
   assert.match((await project.run(0, ...CONTRACTS)).output, /nothing to do/);
   assert.equal(await project.transactionCount(), 9, '2 contracts, 3 configurations and 4 payments');
 }));

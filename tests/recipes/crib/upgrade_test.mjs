@@ -1,175 +1,179 @@
-// Runs of the released version resume with this one.
+// The current recipes adopt what the released version has set up, and finish what it has left unfinished. They use
+// Chainlink's published contracts.
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { top } from '../../support/paths.mjs';
+import { cache } from '../../support/paths.mjs';
 import { killCount } from '../../support/share.mjs';
-import { Installation, killPoints, stepPaths } from '../upgrade.mjs';
+import { waitUntil } from '../../support/wait.mjs';
+import { Installation, killPoints } from '../upgrade.mjs';
 import { startKubernetes } from './kubernetes.mjs';
 import { parameters, Project } from './project.mjs';
 
-const mock = (name) => join(top, `tests/support/contracts/artifacts/${name}.bin`);
-const JUNE = { ocr3_bytecode_file: mock('OCR3Capability'), forwarder_bytecode_file: mock('KeystoneForwarder') };
-const OCTOBER = { ocr3_bytecode_file: mock('MultichainOCR3Capability'), forwarder_bytecode_file: mock('VersionedKeystoneForwarder') };
-const REGISTRY = { registry_bytecode_file: mock('CapabilitiesRegistry') };
-const VERIFIERS = { verifier_bytecode_file: mock('Verifier'), verifier_proxy_bytecode_file: mock('VerifierProxy') };
-const recipe = (name, values) => [`crib/${name}`, ...parameters({ node_list: 'nodes.txt', ...values })];
+const FILES = { ocr3_bytecode_file: 'OCR3Capability.bin', forwarder_bytecode_file: 'KeystoneForwarder.bin' };
+const MORE_FILES = {
+  registry_bytecode_file: 'CapabilitiesRegistry.bin', verifier_bytecode_file: 'Verifier.bin', verifier_proxy_bytecode_file: 'VerifierProxy.bin',
+};
+const SEED = { KEYSTONE_OCR_SEED: 'the-seed-of-this-cluster' };
+const recipe = (name, values) => ['run', `crib/${name}`, ...parameters({ node_list: 'nodes.txt', ...values })];
+const CONTRACTS = recipe('01_deploy_contracts', FILES);
+/// The released version configures the forwarder only on request.
+const asReleased = (command) => (command[1].includes('/01_') ? [...command, '-p', 'set_forwarder_config=true'] : command);
+const removeStore = (project) => rmSync(join(project.cwd, '.runbook'), { recursive: true });
 
-/// Runs `commands` in new projects: whole with each version, and then killed at sampled events and resumed after the
-/// upgrade. The released steps and the side effects must be the same each time. `around` wraps the work in each project.
-async function checkUpgrade(t, commands, { options = {}, kills, around = (project, work) => work(), resumeArgs = [] } = {}) {
+function withContracts(version, options, work) {
+  return Project.with({ ...options, env: { ...SEED, ...options.env } }, (project) => {
+    cpSync(join(cache, 'keystone_contracts', version), project.cwd, { recursive: true });
+    return work(project);
+  });
+}
+
+/// Counts contracts and events instead of transactions, because cancelling a run may send an empty one.
+async function effects(project) {
+  const file = join(project.cwd, 'crib/crib-cluster-overrides.yaml');
+  return {
+    contracts: await project.contractCount(),
+    events: (await project.rpc('eth_getLogs', { fromBlock: '0x0' })).length,
+    nodes: (await project.sideEffects()).nodes,
+    hasOverrides: existsSync(file) && readFileSync(file, 'utf8').includes('ForwarderAddress'),
+  };
+}
+
+/// Upgrades the installation, and replaces the unfinished run. --restart rejects a run that has an open call.
+async function restart(installation, project, command) {
+  installation.installCurrent();
+  const [{ state, open }] = await installation.succeeds(['status', '@last'], project.options);
+  if (state === 'ok') return;
+  if (open.length > 0) await installation.succeeds(['cancel', '@last'], project.options);
+  await installation.succeeds([...command, '--restart', '--yes'], project.options);
+}
+
+/// Runs `commands` with the released version in new projects: once whole, and then killed at sampled events and
+/// restarted after the upgrade. The side effects must be the same each time. `around` wraps the work in each project.
+async function checkRestarts(t, version, commands, { options = {}, kills = killCount(3), around = (project, work) => work() } = {}) {
   const installation = new Installation(t);
-  const runAll = (run) => Project.with(options, async (project) => {
+  const runAll = (run) => withContracts(version, options, async (project) => {
     const results = [];
     await around(project, async () => {
       for (const [index, command] of commands.entries()) {
-        const events = await run(project, command, index);
-        const file = join(project.cwd, 'crib/crib-cluster-overrides.yaml');
-        const overrides = existsSync(file) && readFileSync(file, 'utf8').replace(/^#.*/, '');
-        const effects = { ...(await project.sideEffects()), overrides };
-        results.push({ events, effects });
+        results.push({ events: await run(project, command, index), effects: await effects(project) });
       }
     });
     return results;
   });
-  const whole = (project, command) => installation.succeeds(['run', ...command], project.options);
-  const effects = (results) => results.map((result) => result.effects);
-  // The names of a node's steps contain its port.
-  const steps = (results) => results.map(({ events }) => stepPaths(events).map((path) => path.replace(/\b\d{4,5}\b/g, 'PORT')).sort());
-
-  const released = await runAll(whole);
-  installation.installCurrent();
-  const current = await runAll(whole);
-  // The released version runs without a runbook.yaml, so its `up` ends with a check that only warns.
-  const missing = steps(released).flatMap((paths, index) => paths.filter((path) => !steps(current)[index].includes(path)));
-  assert.deepEqual(missing.filter((path) => !path.startsWith('final check/check consensus')), []);
-  assert.deepEqual(effects(current), effects(released));
-
-  const points = commands.map((command, index) => killPoints(t, command[0], released[index].events, kills));
-  for (let round = 0; round < Math.max(...points.map((sample) => sample.length)); round++) {
-    const resumed = await runAll((project, command, index) =>
-      installation.resumesAfterUpgrade(command, { ...project.options, killAt: points[index][round], resumeArgs }));
-    assert.deepEqual(effects(resumed), effects(released));
-  }
-  return released.at(-1).effects;
-}
-
-for (const [era, files] of [['2024-06', JUNE], ['2024-10', OCTOBER]]) {
-  test(`01, 02, 03, 06, status and 04 of era ${era}`, async (t) => {
-    const { transactions, nodes } = await checkUpgrade(t, [
-      recipe('01_deploy_contracts', { ...files, era, receiver: true, set_forwarder_config: true }),
-      recipe('02_deploy_jobspecs', era === '2024-06' ? {} : { era }),
-      recipe('03_gen_crib', { outpath: 'crib' }),
-      recipe('06_deploy_workflows'),
-      recipe('status'),
-      recipe('04_delete_ocr3_jobs'),
-    ]);
-    assert.deepEqual([transactions, nodes[4].writes.jobs_created, nodes[4].writes.jobs_deleted], [9, 2, 1]);
-  });
-}
-
-test('01, 02 and 04 under a parent recipe', async (t) => {
-  const parent = `recipe {}
-    run_recipe('crib/01_deploy_contracts', {
-      node_list = 'nodes.txt', ocr3_bytecode_file = '${JUNE.ocr3_bytecode_file}', forwarder_bytecode_file = '${JUNE.forwarder_bytecode_file}',
-    })
-    run_recipe('crib/04_delete_ocr3_jobs', { node_list = 'nodes.txt' })
-    run_recipe('crib/02_deploy_jobspecs', { node_list = 'nodes.txt' })`;
-  function around(project, work) {
-    project.write('parent.lua', parent);
-    return work();
-  }
-  assert.equal((await checkUpgrade(t, [['parent.lua']], { around, kills: killCount(2) })).transactions, 7);
-});
-
-// Version 0.7.0 chose its behaviour by the project's edition.
-for (const edition of [1, 4]) {
-  for (const ending of ['resume', 'cancel']) {
-    test(`${ending} of an unfinished 01 of edition ${edition} repeats no transaction`, (t) => Project.with({}, async (project) => {
-      const installation = new Installation(t);
-      const command = ['run', ...recipe('01_deploy_contracts', JUNE)];
-      project.write('runbook.yaml', `version: 1\nedition: ${edition}\n`);
-      await installation.succeeds([...command, '--until', 'set the OCR3 configuration'], project.options);
-      assert.equal(await project.transactionCount(), 3);
-      installation.installCurrent();
-      await installation.succeeds([ending, '@last'], project.options);
-      if (ending === 'cancel') {
-        await installation.succeeds(['undo', '@last', '--yes'], project.options);
-        await installation.succeeds(command, project.options);
-      }
-      assert.equal(await project.transactionCount(), 7, '2 contracts, 1 configuration and 4 payments');
-    }));
+  const whole = await runAll((project, command) => installation.succeeds(asReleased(command), project.options));
+  const points = commands.map((command, index) => killPoints(t, command[1], whole[index].events, kills));
+  for (let round = 0; round < kills; round++) {
+    const restarted = await runAll(async (project, command, index) => {
+      // The released version cannot read named deployments, so it runs only the command that is killed, and those before.
+      if (index > round % commands.length) return installation.succeeds(command, project.options);
+      installation.installReleased();
+      if (index < round % commands.length) return installation.succeeds(asReleased(command), project.options);
+      await installation.runbook(asReleased(command), { ...project.options, killAt: points[index][round] });
+      return restart(installation, project, command);
+    });
+    assert.deepEqual(restarted.map((result) => result.effects), whole.map((result) => result.effects), `round ${round}`);
   }
 }
 
-test('05 and provision', async (t) => {
-  const commands = [recipe('05_capabilities_registry', REGISTRY), recipe('provision', { ...OCTOBER, ...VERIFIERS })];
-  assert.equal((await checkUpgrade(t, commands, { options: { nodes: 10 } })).transactions, 20);
-});
-
-const oneDon = (era, files) => [
-  recipe('01_deploy_contracts', { ...files, era, receiver: true }),
+const oneDon = (era) => [
+  recipe('01_deploy_contracts', { ...FILES, era, receiver: true }),
   recipe('02_deploy_jobspecs', { era }),
+  recipe('03_gen_crib', { outpath: 'crib' }),
   recipe('06_deploy_workflows'),
 ];
+const PROVISION = recipe('provision', { ...FILES, ...MORE_FILES });
 
-for (const [era, nodes, commands] of [
-  ['2024-06', 5, oneDon('2024-06', JUNE)],
-  ['2024-10', 5, oneDon('2024-10', OCTOBER)],
-  ['late', 10, [recipe('provision', { ...OCTOBER, ...REGISTRY, ...VERIFIERS })]],
+for (const [name, version, nodes, commands] of [
+  ['era 2024-06', '1.2.0', 5, oneDon('2024-06')], ['era 2024-10', '1.3.0', 5, oneDon('2024-10')], ['several DONs', '1.3.0', 10, [PROVISION]],
 ]) {
-  test(`a rerun keeps the jobs of era ${era} that the released version created`, (t) => Project.with({ nodes }, async (project) => {
+  test(`a cluster of ${name} is adopted unchanged, also without the store`, (t) => withContracts(version, { nodes }, async (project) => {
     const installation = new Installation(t);
-    async function stepsThatWriteJobs() {
-      const events = [];
-      for (const command of commands) events.push(...await installation.succeeds(['run', ...command], project.options));
-      return events.filter((event) => /^chainlink\.(create|replace|delete)_job$/.test(event.primitive)).map((event) => event.step);
-    }
-    assert.ok((await stepsThatWriteJobs()).length > nodes);
+    for (const command of commands) await installation.succeeds(asReleased(command), project.options);
+    const before = await project.sideEffects();
     installation.installCurrent();
-    assert.deepEqual(await stepsThatWriteJobs(), []);
+    const file = join(project.cwd, 'artefacts/deployed_contracts.json');
+    const addresses = readFileSync(file, 'utf8');
+    rmSync(file); // so that only the state has the addresses
+    for (const prepare of [() => {}, removeStore]) {
+      prepare(project);
+      for (const command of commands) await installation.succeeds(command, project.options);
+      assert.deepEqual([await project.sideEffects(), readFileSync(file, 'utf8')], [before, addresses]);
+    }
   }));
 }
 
-test('recipes that deploy pods', async (t) => {
+test('the public secret is replaced once, and the forwarder is configured', (t) =>
+  withContracts('1.2.0', { env: { KEYSTONE_OCR_SEED: undefined } }, async (project) => {
+    const installation = new Installation(t);
+    await installation.succeeds(CONTRACTS, project.options);
+    installation.installCurrent();
+    for (const _ of [1, 2]) {
+      await installation.succeeds(CONTRACTS, project.options);
+      assert.deepEqual([await project.contractCount(), await project.transactionCount()], [2, 7 + 2]);
+    }
+  }));
+
+for (const isStoreKept of [true, false]) {
+  test(`an unfinished 01 deploys nothing again ${isStoreKept ? 'after a restart' : 'from a fresh clone'}`, (t) =>
+    withContracts('1.2.0', {}, async (project) => {
+      const installation = new Installation(t);
+      await installation.succeeds([...CONTRACTS, '--until', 'set the OCR3 configuration'], project.options);
+      installation.installCurrent();
+      assert.match(JSON.stringify(await installation.runbook(['resume'], project.options)), /RB1208/);
+      if (!isStoreKept) removeStore(project);
+      await installation.succeeds([...CONTRACTS, '--restart', '--yes'], project.options);
+      assert.equal(await project.transactionCount(), 8, '2 contracts, 2 configurations and 4 payments');
+    }));
+}
+
+for (const isMinedFirst of [true, false]) {
+  test(`a pending deployment that is mined ${isMinedFirst ? 'before' : 'during'} the next run is kept`, (t) =>
+    withContracts('1.2.0', {}, async (project) => {
+      const installation = new Installation(t);
+      await project.rpc('evm_setAutomine', false);
+      const killed = project.start(installation.program, ...CONTRACTS);
+      await waitUntil(async () => (await project.transactionCount()) === 1, { process: killed, seconds: 600 });
+      killed.child.kill('SIGKILL');
+      await killed.ended;
+      const mine = async () => (await project.rpc('evm_mine'), project.rpc('evm_setAutomine', true));
+      if (isMinedFirst) {
+        await mine();
+        await restart(installation, project, CONTRACTS);
+      } else {
+        installation.installCurrent();
+        const next = project.start(installation.program, ...CONTRACTS, '--fresh');
+        await waitUntil(() => next.output.includes('wait for the pending OCR3 contract'), { process: next, seconds: 600 });
+        await mine();
+        assert.equal((await next.ended).code, 0, next.output);
+      }
+      assert.deepEqual([await project.contractCount(), await project.transactionCount()], [2, 8]);
+    }));
+}
+
+test('a killed 01 is restarted', (t) => checkRestarts(t, '1.2.0', oneDon('2024-06').slice(0, 1), { kills: killCount(6) }));
+
+test('killed runs of the numbered recipes are restarted', (t) =>
+  checkRestarts(t, '1.3.0', [...oneDon('2024-10'), recipe('04_delete_ocr3_jobs')], { kills: killCount(5) }));
+
+test('a killed provision is restarted', (t) => checkRestarts(t, '1.3.0', [PROVISION], { options: { nodes: 10 } }));
+
+test('a killed up or purge is restarted', async (t) => {
   const { env, kubectl } = await startKubernetes(t);
   const cluster = { context: 'admin', devspace_folder: 'crib' };
-  const deploy = ['crib/deploy', ...parameters({ ...cluster, image_tag: 'v7' })];
   let count = 0;
-  const inNamespace = (project) => (project.env.DEVSPACE_NAMESPACE = `crib-${++count}`);
-
-  await t.test('up, 03 with redeploy, and deploy', (t) => checkUpgrade(t, [
-    recipe('up', { ...JUNE, ...cluster, image_tag: 'v7', report_timeout: '1m' }),
-    recipe('03_gen_crib', { ...cluster, outpath: 'crib', redeploy: true }),
-    deploy,
+  await checkRestarts(t, '1.2.0', [
+    recipe('up', { ...FILES, ...cluster, image_tag: 'v7', report_timeout: '1m' }),
+    [...recipe('purge', { ...cluster, new_namespace: 'crib-next' }), '--approve', 'remove the cluster'],
   ], {
     options: { env },
     kills: killCount(2),
     async around(project, work) {
-      const namespace = inNamespace(project);
+      project.env.DEVSPACE_NAMESPACE = `crib-${++count}`;
       await work();
-      const get = (object, path) => kubectl('--namespace', namespace, 'get', object, `--output=jsonpath={${path}}`);
-      assert.match(get('configmap/app-node2-cm', '.data.overrides'), /ForwarderAddress = '0x/);
-      assert.equal(get('deployment/app-node1-bootstrap', '.spec.template.spec.containers[0].image'), 'example.test/chainlink:v7');
+      assert.equal(kubectl('get', 'namespace', project.env.DEVSPACE_NAMESPACE, '--ignore-not-found'), '');
     },
-  }));
-
-  const approval = ['--approve', 'remove the cluster'];
-  for (const name of ['purge', 'fresh']) {
-    await t.test(name, (t) => checkUpgrade(t, [[...recipe(name, { ...cluster, new_namespace: `crib-after-${name}` }), ...approval]], {
-      options: { env },
-      kills: killCount(1),
-      resumeArgs: approval,
-      async around(project, work) {
-        const namespace = inNamespace(project);
-        kubectl('create', 'namespace', namespace);
-        await work();
-        assert.equal(kubectl('get', 'namespace', namespace, '--ignore-not-found'), '');
-        kubectl('get', 'namespace', `crib-after-${name}`);
-        kubectl('--namespace', `crib-after-${name}`, 'delete', 'deployments,pods', '--all');
-      },
-    }));
-  }
+  });
 });

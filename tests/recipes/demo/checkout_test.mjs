@@ -26,9 +26,9 @@ test('the default demo fits into 100 lines, shows lines of the shipped recipe, a
     const source = fs.readFileSync(join(top, file), 'utf8').split('\n');
     for (const [, number, text] of excerpt.matchAll(/^ +(\d+) {2}(.*)$/gm)) assert.equal(text, source[number - 1]);
   }
-  const [[, recipe, calls], [, , definition]] = excerpts;
+  const [[, recipe, definition]] = excerpts;
   assert.ok(output.includes(`$ runbook run ${recipe.replace(/\.lua$/, '')} `), output);
-  assert.match(calls, /deploy 'forwarder'/);
+  assert.match(definition, /chain:deploy/);
   assert.match(output, /running +deploy the forwarder contract\n(?:(?!.* ok ).*\n)*\$ kill -9 /);
   const [, step] = /step\('(.+?)', /.exec(definition);
   assert.ok(output.split('$ runbook resume')[1].includes(` ${step} `), `the resume shows the step "${step}":\n${output}`);
@@ -53,7 +53,7 @@ test("crib passes without touching the user's systems, and --keep keeps its runs
 
   const output = await machine.run(0, 'demo', '--keep');
   assert.match(output, /Real:[^]*Mocked:[^]*\$ runbook run [^]*\$ kill -9 [^]*\$ runbook resume/);
-  assert.match(output, /ok +transactions sent: 3\n +ok +contracts deployed: 2\n/);
+  assert.match(output, /ok +transactions sent: 4\n +ok +contracts deployed: 2\n/);
   assert.match(output, /Demo passed/);
   assert.equal(connections, 0);
   assert.deepEqual(fs.readdirSync(machine.path('home')), []);

@@ -280,6 +280,9 @@ function Project:run(recipe, params, exit)
     ocr3_bytecode_file = M.BYTECODE .. '/OCR3Capability.bin',
     forwarder_bytecode_file = M.BYTECODE .. '/KeystoneForwarder.bin',
   }, {}
+  if recipe == 'provision' or (params or {}).only_set_config then -- these files are for one DON, and for deploying
+    usual.ocr3_bytecode_file, usual.forwarder_bytecode_file = nil, nil
+  end
   local text = fs.read(('recipes/crib/%s.lua'):format(recipe))
   for name, value in pairs(usual) do
     all[name] = (text:find("'" .. name .. "'", 1, true) or text:find('fixed_' .. name)) and value or nil

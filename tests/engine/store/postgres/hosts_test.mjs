@@ -100,9 +100,9 @@ const MOVING = {
     await c.exits(0, 'approve', site.run, 'go live');
     assert.match(await b.exits(0, 'resume', site.run), /approver: .*carol/);
 
-    // Two contracts, one configuration and four transmitters.
+    // Two contracts, two configurations and four transmitters.
     const { transactions, nodes: funded } = await crib.sideEffects();
-    assert.equal(transactions, 7);
+    assert.equal(transactions, 8);
     assert.deepEqual(funded.map(({ balance }) => BigInt(balance)), [0n, ...Array(4).fill(5n * 10n ** 16n)]);
     const { ocrContract, forwarderContract } = JSON.parse(fs.readFileSync(b.path('artefacts/deployed_contracts.json')));
     for (const address of [ocrContract, forwarderContract]) assert.notEqual(await crib.rpc('eth_getCode', address, 'latest'), '0x');
