@@ -11,7 +11,7 @@ const program = resolve(process.argv[2] ?? `${top}/build/runbook`);
 // The lines to show, in order. Each pattern selects the next line that matches it; a string is inserted as it is.
 const OMITTED = '  …';
 const EXCERPT = [
-  /^\$ runbook run/, / · run /, OMITTED, /^✓ check the OCR3/, /^✓ deploy the OCR3/, /^\S deploy the forwarder/, / running/, '',
+  /^\$ runbook run/, / · run /, OMITTED, /^✓ check the balance/, /^✓ deploy the OCR3/, /^\S deploy the forwarder/, / running/, '',
   /^\$ kill -9/, '',
   /^\$ runbook resume/, / · resumed/, /^ +keep/, /deploy the OCR3/, /^ +interrupted/, /0x/, /^ +next/, '',
   /^ +recovered/, /^✓ deploy the forwarder/, /^✓ write deployed/,

@@ -128,7 +128,7 @@ end)
 -- 3. Configure the OCR3 contract. identities.verify fails if a node has lost its keys since an earlier session.
 local config = step('compare the OCR3 configuration', function()
   local result = configuration.compare(p, chain, ocr3.address, oracles)
-  log(result.text)
+  if result.block then log(result.text) end
   return result
 end)
 local config_block = config.block
@@ -153,8 +153,8 @@ if not is_forwarder_current then
   step('configure the forwarder', function()
     identities.verify()
     chain:send(forwarder_config.set_config(chain, accepted))
+    forwarder_config.record(place, accepted)
   end)
-  step('record the forwarder configuration', function() forwarder_config.record(place, accepted) end)
 end
 
 -- 5. Fund the transmitters.

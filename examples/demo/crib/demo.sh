@@ -24,8 +24,8 @@ KEYSTONE_OCR_SEED=$(field seed "$started")
 export KEYSTONE_ACCOUNT_KEY KEYSTONE_OCR_SEED KEYSTONE_ETH_HTTP_URL="$chain_url" DEVSPACE_NAMESPACE=crib-demo
 
 section 'The recipe'
-say 'A recipe is a Lua script. This one sends four transactions: it deploys two contracts (OCR3 and forwarder), and
-  configures both. Each step is a named function whose result runbook saves.'
+say 'A recipe is a Lua script of steps, whose results runbook saves. This one sends four transactions: it deploys two
+  contracts, and configures both.'
 excerpt recipes/crib/01_deploy_contracts.lua 'local forwarder = ' 'end)'
 pause 'run the recipe'
 

@@ -153,7 +153,7 @@ parameters.PODS = {
 }
 parameters.WORKFLOW = { 'workflow', 'workflow_owner', 'feeds', 'write_target', 'target_address' }
 
---- Rejects an external signer without the parameters that it needs.
+--- Rejects an external signer without the parameters that it needs, and a sender without a signer.
 --- @param p table<string, any>
 function parameters.check_signer(p)
   if p.signer and (p.key or not p.sender or not p.ocr_seed) then
@@ -162,6 +162,8 @@ function parameters.check_signer(p)
       message = 'the signer parameter requires sender and ocr_seed, and cannot be combined with key',
       hint = 'pass -p sender=ADDRESS, set KEYSTONE_OCR_SEED, and unset KEYSTONE_ACCOUNT_KEY',
     }, 0)
+  elseif p.sender and not p.signer then
+    error({ code = 'RB0103', message = 'sender requires signer', hint = 'omit sender to use the key' }, 0)
   end
 end
 

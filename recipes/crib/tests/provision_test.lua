@@ -177,7 +177,7 @@ provision_test('a new seed reaches the feeds, and fresh_contracts replaces every
     assert(new[kind] ~= address and at.files[ARTEFACT]:find(new[kind], 1, true), kind)
   end
   at:move()
-  test.equal(at:run(PROVISION, bytecode()).outputs.transactions, 0)
+  test.equal(at:run(PROVISION, bytecode { consensus_timeout = '0s' }).outputs.transactions, 0)
 end)
 
 provision_test('an unknown chain and an old release are rejected before the first transaction', function(at)

@@ -6,6 +6,7 @@ import { createInterface } from 'node:readline';
 import { test } from 'node:test';
 
 import { runbook, top } from '../../support/paths.mjs';
+import { waitUntil } from '../../support/wait.mjs';
 import { killPoints } from '../upgrade.mjs';
 import { parameters, Project } from './project.mjs';
 
@@ -61,6 +62,23 @@ test('a configuration that is corrected after setConfig stops the resume, and th
   project.write('ocr_config.json', correct);
   assert.match((await project.run(11, 'resume')).output, /--from 'compare the OCR3 configuration'/);
   await project.run(0, 'resume', '--from', 'compare the OCR3 configuration', '--yes');
+  assert.match((await project.run(0, ...CONTRACTS)).output, /nothing to do/);
+  assert.equal(await project.transactionCount(), 9, '2 contracts, 3 configurations and 4 payments');
+}));
+
+test('a configuration that is corrected during a pending setConfig is sent after it', () => inProject(async (project) => {
+  await project.run(0, ...CONTRACTS, '--until', 'compare the OCR3 configuration');
+  await project.rpc('evm_setAutomine', false);
+  const killed = project.start(runbook, 'resume');
+  await waitUntil(async () => (await project.transactionCount()) === 3, { process: killed, seconds: 600 });
+  killed.child.kill('SIGKILL');
+  await killed.ended;
+  await project.rpc('evm_mine');
+  await project.rpc('evm_setAutomine', true);
+  project.write('ocr_config.json', readFileSync(join(project.cwd, 'ocr_config.json'), 'utf8').replace(': 400,', ': 40,'));
+  assert.match((await project.run(11, 'resume')).output, /ocr_config\.json has changed/);
+  await project.run(11, 'resume', '--from', 'compare the OCR3 configuration', '--yes'); // the first transaction was mined
+  await project.run(0, 'resume', '--new', 'set the OCR3 configuration');
   assert.match((await project.run(0, ...CONTRACTS)).output, /nothing to do/);
   assert.equal(await project.transactionCount(), 9, '2 contracts, 3 configurations and 4 payments');
 }));

@@ -144,7 +144,8 @@ for (const isMinedFirst of [true, false]) {
         await restart(installation, project, CONTRACTS);
       } else {
         installation.installCurrent();
-        const next = project.start(installation.program, ...CONTRACTS, '--fresh');
+        await installation.succeeds(['cancel', '@last', '--force'], project.options); // leaves the transaction pending
+        const next = project.start(installation.program, ...CONTRACTS);
         await waitUntil(() => next.output.includes('wait for the pending OCR3 contract'), { process: next, seconds: 600 });
         await mine();
         assert.equal((await next.ended).code, 0, next.output);
