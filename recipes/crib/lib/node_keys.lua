@@ -126,6 +126,17 @@ function node_keys.look(node, options)
   return select(node, nodes.api(node), options).keys
 end
 
+--- A resume may change ocr2_bundles after the node's keys were read.
+local function check_bundle(node, recorded, chosen)
+  if recorded and chosen and recorded ~= chosen then
+    fail {
+      ('this run has already read the bundle %s of %s, but ocr2_bundles names %s'):format(recorded, node.name, chosen),
+      hint = 'run this recipe again with --restart, and without fresh_contracts',
+      exit = 12,
+    }
+  end
+end
+
 --- The keys of several nodes, a step for each.
 --- @return table entries of PublicKeys.json by name of the node
 function node_keys.by_name(list, options)
@@ -138,6 +149,7 @@ function node_keys.by_name(list, options)
   for _, node in ipairs(list) do
     if entries[node.name] and entries[node.name].session ~= session then
       require('identities').expect(node, entries[node.name].P2PPeerID)
+      check_bundle(node, entries[node.name].OCR2BundleID, (options.bundles or {})[node.name])
     end
   end
   return entries

@@ -124,6 +124,18 @@ crib.test('a node that was removed after the configuration fails the resume', fu
   at:resume(run)
 end)
 
+crib.test('a resume does not ignore another bundle for a node whose keys were read', function(at)
+  local run = fail_at(at, 'eth.deploy')
+  crib.says(at:resume(run, { ocr2_bundles = { node2 = 'ab' } }, 12), 'but ocr2_bundles names ab')
+  at:resume(run, { ocr2_bundles = { node2 = at.keys[2].OCR2BundleID } })
+end)
+
+crib.test('04 deletes nothing if a name belongs to a job of another type', function(at)
+  at:run '06_deploy_workflows'
+  crib.says(at:run('04_delete_ocr3_jobs', { names = { 'keystone_workflow' } }, 1), 'is a workflow job, not an OCR3 job')
+  test.equal(at:job_names(2), 'keystone_workflow')
+end)
+
 crib.test('jobs that remain after 04 fail the run', function(at)
   at:run(CONTRACTS)
   at:run '02_deploy_jobspecs'
