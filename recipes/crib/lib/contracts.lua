@@ -39,7 +39,8 @@ end
 --- @return crib.Place
 function contracts.place(chain, namespace)
   return step('identify the chain', function()
-    local found = eth.connect { url = chain.options.url, chain_id = chain.options.chain_id }
+    local options = (chain --[[@as table]]).options
+    local found = eth.connect { url = options.url, chain_id = options.chain_id }
     local chain_id = bigint(found.chain_id):to_number()
     local prefix = chain_prefix(chain_id, found.genesis)
     return {

@@ -94,7 +94,7 @@ function bytecode.check_era(code, subject, era, hint)
   if actual and actual ~= era then
     fail {
       ('%s is an OCR3 contract of era %s, but this run is for era %s'):format(subject, actual, era),
-      hint = hint or 'runbook resume -p era=' .. actual,
+      hint = hint or ('runbook resume -p era=' .. actual),
     }
   end
 end
@@ -112,11 +112,13 @@ function bytecode.file(p, kind)
   if not file then
     fail { ('no bytecode was given for the %s'):format(name), hint = hint, exit = 2 }
   end
-  local code = read(file) or fail {
-    ('%s does not contain creation code as hex'):format(file),
-    hint = 'expected a single hex string, or a Hardhat or Foundry artifact', exit = 2,
-  }
-  if not bytecode.era(code, kind) then
+  local code = read(file) or ''
+  if code == '' then
+    fail {
+      ('%s does not contain creation code as hex'):format(file),
+      hint = 'expected a single hex string, or a Hardhat or Foundry artifact', exit = 2,
+    }
+  elseif not bytecode.era(code, kind) then
     fail { ('%s does not contain the %s'):format(file, name), hint = hint, exit = 2 }
   end
   local actual = crypto.sha256 { code, hex = true }
