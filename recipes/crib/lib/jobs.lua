@@ -1,8 +1,6 @@
 -- One job on one node, whatever was there before: found by its id, which holds the hash of its text; else what has its
 -- name, or its type and contract, is replaced; else it is created.
 
-local _, handles = ...
-
 local at_every_start = require 'at_every_start'
 local data = require 'data'
 local nodes = require 'nodes'
@@ -121,7 +119,7 @@ end
 --- run has written is known only by what there was before; and a node may be there only when the run is resumed.
 --- @return table<string, boolean> by name; without nodes that do not answer
 local function lacking(name, list, wanted_on)
-  return each('see what is there, then ' .. name, list, { key = 'name', jobs = 8 }, function(node)
+  return each(name, list, { key = 'name', jobs = 8 }, function(node)
     return nodes.if_it_answers(function()
       return find(nodes.api(node):jobs(), wanted_on(node)) == nil
     end)
@@ -130,22 +128,22 @@ end
 
 --- Has each node its job, a step for each. Where a resumed run has another text than before, because somebody has
 --- corrected it, the nodes that are done get it, too.
---- @param name string of the steps
+--- @param names { check: string, put: string } the names of the two loops
 --- @param wanted_on function|false of a node: what is to be there, as of wanted(), with is_unfinished = true if that is
 ---   not all; false: whatever is there
 --- @param put function of a node, which puts it there and returns { done } as of put(); the body of its step
 --- @return table results by name of the node
 --- @return number how many jobs the run has written
-function jobs.everywhere(name, list, wanted_on, put)
-  local lacked = wanted_on and lacking(name, list, wanted_on) or {}
+function jobs.everywhere(names, list, wanted_on, put)
+  local lacked = wanted_on and lacking(names.check, list, wanted_on) or {}
   local results, left = {}, list
   for correction = 0, MOST_CORRECTIONS do
-    local title = correction == 0 and name or ('correction %d: %s'):format(correction, name)
+    local title = correction == 0 and names.put or ('correction %d: %s'):format(correction, names.put)
     for key, result in pairs(each(title, left, CONVERGE_NODES, put)) do
       lacked[key] = lacked[key] or result.done ~= 'kept'
       results[key] = result
     end
-    local names = jobs.set_of(at_every_start(function()
+    local is_outdated = jobs.set_of(at_every_start(function()
       local missing = {}
       for index, node in ipairs(wanted_on and outdated(list, wanted_on) or {}) do
         missing[index] = node.name
@@ -154,7 +152,7 @@ function jobs.everywhere(name, list, wanted_on, put)
     end))
     left = {}
     for _, node in ipairs(list) do
-      left[#left + 1] = names[node.name:lower()] and node or nil
+      left[#left + 1] = is_outdated[node.name:lower()] and node or nil
     end
     if #left == 0 then
       local written = 0
@@ -211,7 +209,7 @@ end
 function jobs.ailing(list, contract)
   -- A node that was just started answers a moment later than its pod says.
   local patiently = { key = 'name', jobs = 8, retry = { attempts = 8, initial = '1s', on = { 'RB3401' } } }
-  local told = each('see how the job does on', list, patiently, function(node)
+  local told = each('check OCR3 jobs', list, patiently, function(node)
     local there = jobs.of_contract(nodes.api(node):jobs { with_errors = true }, contract)
     local problems = jobs.errors(there, node)
     if #there == 0 then
@@ -249,76 +247,6 @@ function jobs.contracts(list)
     answered = answered + (there and 1 or 0)
   end
   return counts, answered
-end
-
---- @return table[] jobs the node's jobs that `is_meant` selects, as { id, name }
-local function matching_jobs(node, is_meant)
-  local found = data.array {}
-  for _, job in ipairs(nodes.api(node):jobs()) do
-    found[#found + 1] = is_meant(job) and { id = job.id, name = job.name or job.external_id } or nil
-  end
-  return found
-end
-
---- Reports matching jobs, such as those that were created between two sessions. For the body of a step.
-local function check_deleted(list, is_meant)
-  local remaining = {}
-  for _, node in ipairs(list) do
-    local found = nodes.if_it_answers(function()
-      return matching_jobs(node, is_meant)
-    end)
-    if not found then
-      handles.warn('jobs of ' .. node.name, node.name .. ' is unreachable, so its jobs were not checked again')
-    end
-    for _, job in ipairs(found or {}) do
-      table.insert(remaining, ('%s on %s'):format(job.name, node.name))
-    end
-  end
-  if #remaining > 0 then
-    fail {
-      'matching jobs still exist: ' .. table.concat(remaining, ', '),
-      hint = "to delete them, run: runbook resume --rerun 'delete jobs'",
-    }
-  end
-end
-
---- Deletes jobs on all nodes, a step for each node. One that is gone already is done.
---- @param list table nodes
---- @param is_meant function of a job, as chainlink.jobs has it
---- @return table names of what was deleted by name of the node
---- @return number how many
-function jobs.delete(list, is_meant)
-  local restarts = require 'restarts'
-  local deleted = each('delete the jobs on', list, CONVERGE_NODES, function(node)
-    local api, gone = nodes.api(node), {}
-    local meant = step('see which are meant', function()
-      return matching_jobs(node, is_meant)
-    end)
-    local still_matches = {} -- a node with a new database gives the recorded IDs to other jobs
-    for _, job in ipairs(matching_jobs(node, is_meant)) do
-      still_matches[job.id] = true
-    end
-    for index, job in ipairs(meant) do
-      if still_matches[job.id] then
-        if restarts.is_oracle_job(node, job.id) then
-          restarts.record(node, job.name)
-          log('this node will need a restart before it can run another oracle job')
-        end
-        api:delete_job { id = job.id }
-        log(('deleted job %s, %s'):format(job.id, job.name))
-      end
-      gone[index] = job.name
-    end
-    return data.array(gone)
-  end)
-  step('check that the jobs are deleted', function()
-    check_deleted(list, is_meant)
-  end)
-  local count = 0
-  for _, gone in pairs(deleted) do
-    count = count + #gone
-  end
-  return deleted, count
 end
 
 --- A set of texts, whatever their case, to tell jobs by.

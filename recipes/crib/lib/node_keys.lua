@@ -113,8 +113,8 @@ function node_keys.read(node, options)
   if state.get(marker) then
     state.put(marker, false)
   end
-  for _, warning in ipairs(chosen.warnings) do
-    log(warning)
+  for _, note in ipairs(chosen.notes) do
+    log(note)
   end
   return chosen.keys
 end
@@ -126,11 +126,22 @@ function node_keys.look(node, options)
   return select(node, nodes.api(node), options).keys
 end
 
+--- A resume may change ocr2_bundles after the node's keys were read.
+local function check_bundle(node, recorded, chosen)
+  if recorded and chosen and recorded ~= chosen then
+    fail {
+      ('this run has already read the bundle %s of %s, but ocr2_bundles names %s'):format(recorded, node.name, chosen),
+      hint = 'run this recipe again with --restart, and without fresh_contracts',
+      exit = 12,
+    }
+  end
+end
+
 --- The keys of several nodes, a step for each.
 --- @return table entries of PublicKeys.json by name of the node
 function node_keys.by_name(list, options)
   local session = handles.session().id
-  local entries = each('read the keys of', list, { key = 'name', jobs = 8, on_replay = 'repeat' }, function(node)
+  local entries = each('read node keys', list, { key = 'name', jobs = 8, on_replay = 'repeat' }, function(node)
     local entry = node_keys.read(node, options)
     entry.session = session
     return entry
@@ -138,6 +149,7 @@ function node_keys.by_name(list, options)
   for _, node in ipairs(list) do
     if entries[node.name] and entries[node.name].session ~= session then
       require('identities').expect(node, entries[node.name].P2PPeerID)
+      check_bundle(node, entries[node.name].OCR2BundleID, (options.bundles or {})[node.name])
     end
   end
   return entries

@@ -13,8 +13,8 @@ local M = {
   --- Who deploys and pays, and somebody else.
   ACCOUNT = '0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266',
   OTHER = '0x70997970C51812dc3A010C7d01b50e0d17dc79C8',
-  --- Transactions of the first run of 01: two contracts, a configuration, a transmitter.
-  FIRST_RUN = 4,
+  --- Transactions of the first run of 01: two contracts, their configurations, a transmitter.
+  FIRST_RUN = 5,
   BYTECODE = 'tests/support/contracts/artifacts',
 }
 
@@ -256,7 +256,7 @@ local function options_of(at, params)
   end
   local payments = {} -- sent side by side, they may lie in other blocks after a crash
   for index, entry in ipairs(at.keys) do
-    payments[index] = ('steps.fund/%s.result'):format(entry.EthAddress)
+    payments[index] = ('steps.fund transmitters/%s.result'):format(entry.EthAddress)
   end
   return {
     params = params, files = changed_files(at), env = at.env, calls = calls, answers = at.answers,
@@ -280,9 +280,12 @@ function Project:run(recipe, params, exit)
     ocr3_bytecode_file = M.BYTECODE .. '/OCR3Capability.bin',
     forwarder_bytecode_file = M.BYTECODE .. '/KeystoneForwarder.bin',
   }, {}
+  if recipe == 'provision' or (params or {}).only_set_config then -- these files are for one DON, and for deploying
+    usual.ocr3_bytecode_file, usual.forwarder_bytecode_file = nil, nil
+  end
   local text = fs.read(('recipes/crib/%s.lua'):format(recipe))
   for name, value in pairs(usual) do
-    all[name] = text:find("'" .. name .. "'", 1, true) and value or nil
+    all[name] = (text:find("'" .. name .. "'", 1, true) or text:find('fixed_' .. name)) and value or nil
   end
   if text:find 'write_target' or text:find 'workflows%.parameters' then
     all.write_target = self.write_target
