@@ -66,7 +66,7 @@ end
 
 -- Deploy the contracts (./stack deploy-contracts).
 local contracts = deployment.deploy(chain, at, ('run: %s -p redeploy=true'):format(boot))
-local known = step('read the contracts back', function()
+local known = step('check and record the contracts', function()
   sources.reject_changes(at, redeploy_hint) -- a contract may have been edited while the run was interrupted
   deployment.check(chain, at, contracts, redeploy_hint)
   return deployment.remember(chain, at, contracts, {

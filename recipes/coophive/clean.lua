@@ -16,7 +16,7 @@ local p = recipe {
   lock = 'coophive',
 }
 
-local lost = step('see what would be lost', function()
+local lost = step('read the chain height', function()
   local answers, head = pcall(eth.block, { url = p.rpc_url, patience = '1s' })
   return answers and ('%s blocks'):format(tostring(head.number)) or 'a chain that does not run now'
 end)
@@ -30,7 +30,7 @@ if not is_agreed then
 end
 
 teardown.stop()
-step('remove what they have left', { on_replay = 'repeat' }, function()
+step('delete the chain data', { on_replay = 'repeat' }, function()
   local failure = teardown.failure(p.rpc_url)
   if failure then
     failure[1] = 'nothing was removed: ' .. failure[1]

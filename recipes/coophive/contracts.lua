@@ -37,10 +37,10 @@ output { compiled = step('compile', { timeout = '10m' }, function()
   return hardhat.compile({ cwd = cwd }).compiled
 end) }
 if p.task == 'bindings' then
-  step('build the image with abigen', { timeout = '10m' }, function()
+  step('build the abigen image', { timeout = '10m' }, function()
     docker.build(cwd .. '/solc', { tag = 'hive-solc' })
   end)
-  each('write the bindings of', BINDINGS, { key = 'contract' }, function(one)
+  each('generate Go bindings', BINDINGS, { key = 'contract' }, function(one)
     local package = one.package
     local artefact = json.decode(fs.read(('%s/artifacts/contracts/%s.sol/%s.json'):format(
       cwd, one.contract, one.contract)))

@@ -30,7 +30,7 @@ step('start the faucet', { timeout = '5m', on_replay = 'repeat' }, function()
     },
   })
 end)
-wait_until('the faucet answers', {
+wait_until('wait for the faucet', {
   timeout = '1m',
   every = '1s',
   why = function()

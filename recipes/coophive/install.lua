@@ -69,7 +69,7 @@ step('write the accounts', { on_replay = 'repeat' }, function()
   fs.write(file, accounts.of_development(), { mode = '0600' })
 end)
 accounts.of_env(file)
-each('install the packages of', { 'hardhat', 'frontend' }, { timeout = '30m' }, function(name)
+each('install yarn packages', { 'hardhat', 'frontend' }, { timeout = '30m' }, function(name)
   process.run { 'yarn', 'install', '--frozen-lockfile', cwd = p.coophive .. '/' .. name, idempotent = true }
 end)
 step('compile the contracts', { timeout = '10m' }, function()
@@ -81,7 +81,7 @@ step('build coophive', { timeout = '30m' }, function()
   process.run { 'go', 'mod', 'download', cwd = p.coophive, idempotent = true }
   programs.build(p.coophive)
 end)
-step('get bacalhau', { timeout = '10m', on_replay = 'repeat' }, function()
+step('install bacalhau', { timeout = '10m', on_replay = 'repeat' }, function()
   if programs.has_bacalhau 'bacalhau' then
     return
   end
@@ -95,19 +95,19 @@ step('get bacalhau', { timeout = '10m', on_replay = 'repeat' }, function()
 end)
 
 -- 3. What needs Docker, which is optional.
-step('get the faucet', { timeout = '10m', on_replay = 'repeat' }, function()
+step('clone the faucet', { timeout = '10m', on_replay = 'repeat' }, function()
   if not fs.exists(p.eth_faucet) then
     git.clone('https://github.com/CoopHive/eth-faucet.git', p.eth_faucet)
   end
 end)
-step('build its image', { timeout = '30m' }, function()
+step('build the faucet image', { timeout = '30m' }, function()
   local problem = docker_problem()
   if problem then
     return skip(problem .. '; it is required for the faucet, the web application and running jobs')
   end
   docker.build(p.eth_faucet, { tag = 'hive-faucet' })
 end)
-step('see that docker has the GPU', function()
+step('check the nvidia runtime', function()
   if docker_problem() or process.run({ 'sh', '-c', 'nvidia-smi -L', reads = true, check = false }).code ~= 0 then
     return skip 'docker or the GPU is not available'
   end

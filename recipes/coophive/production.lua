@@ -98,13 +98,13 @@ step('find bacalhau', function()
     }
   end
 end)
-step('install the packages of hardhat', { timeout = '30m' }, function()
+step('install hardhat packages', { timeout = '30m' }, function()
   process.run { 'yarn', 'install', '--frozen-lockfile', cwd = p.coophive .. '/hardhat', idempotent = true }
 end)
 step('build coophive', { timeout = '30m' }, function()
   programs.build(p.coophive)
 end)
-local versions = step('see which versions these are', function()
+local versions = step('read binary checksums', function()
   return { coophive = programs.version(p.coophive .. '/bin/coophive'), bacalhau = programs.version(p.bacalhau) }
 end)
 local main = hosts.of(p.host)
@@ -152,14 +152,14 @@ if saas then
   end)
 end
 
-local has_contracts = step('see whether the contracts stand', function()
+local has_contracts = step('check for deployed contracts', function()
   return deployment.stand('production', p.rpc_url, p.chain_id)
 end)
 local people = accounts.of_folder(p.keys, has_contracts)
 local chain = eth.chain { url = p.rpc_url, key = people.admin.key, chain_id = p.chain_id }
 local at = deployment.at(p, 'production', people)
 deployment.refuse_other(chain, at, has_contracts)
-local needed = step('see what the accounts need', function()
+local needed = step('calculate required funds', function()
   if saas then
     log 'warning: deploying the web application and the faucet has been tested only against mocks'
   end
@@ -202,7 +202,7 @@ else
   end)
   contracts = deployment.deploy(chain, at)
 end
-local known = step('read the contracts back', function()
+local known = step('check and record the contracts', function()
   local remembered = deployment.remember(chain, at, contracts) -- first: they stand, also if somebody has changed them
   if not keeps_contracts then
     sources.reject_changes(at, changes_hint) -- a contract may have been edited while the run was interrupted
@@ -241,7 +241,7 @@ for _, unit in ipairs(units) do
   end
 end
 hosts.wait_until_steady(silent)
-wait_until('the solver has an offer', {
+wait_until('wait for a resource offer', {
   timeout = '1m',
   every = '2s',
   why = function()
@@ -265,7 +265,7 @@ if saas then
   public.up(saas, p, people, known)
 end
 -- The offer and the price may date from before an outage, and a resume does not repeat the starts.
-step('check the programs', { on_replay = 'repeat' }, function()
+step('check service health', { on_replay = 'repeat' }, function()
   health.check_docker(provider)
   for _, unit in ipairs(units) do
     health.check_unit(unit.host, unit.name)

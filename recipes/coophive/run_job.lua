@@ -33,7 +33,7 @@ if p.on_chain and not (p.module:find '^cowsay:' and p.inputs.Message) then
 end
 local people = accounts.of_env(p.coophive .. '/.env')
 local known = deployment.known()
-step('see that the job can be paid', function()
+step('check balances for the job', function()
   money.check(known, people)
 end)
 if not p.on_chain then

@@ -40,7 +40,7 @@ local people = accounts.of_env(p.coophive .. '/.env')
 local known = deployment.known()
 step('check that Docker is running', docker_daemon.check)
 local address = node.address_for_containers()
-step('say where the chain is', function()
+step('write the compose override', function()
   local url = known.ws_url:gsub('//[^:/]+', '//' .. address)
   fs.write(p.coophive .. '/' .. COMPOSE_FILE, COMPOSE:format(url, known.chain_id))
   local old = p.coophive .. '/' .. OLD_COMPOSE_FILE
@@ -58,7 +58,7 @@ local project = compose.project {
 step('start the web application', { timeout = '30m' }, function()
   project:up { build = true }
 end)
-wait_until('its API answers', { -- its page does so before
+wait_until('wait for the web application API', { -- its page does so before
   timeout = '5m',
   every = '5s',
   why = function()

@@ -62,7 +62,7 @@ end)
 if p.redeploy then
   known = require('redeployment').run(p.coophive, people, known)
 end
-step('see that the programs can pay', function()
+step('check service balances', function()
   money.check(known, people)
 end)
 local all = programs.of {
@@ -70,7 +70,7 @@ local all = programs.of {
   chain_id = known.chain_id, solver_url = ('http://%s:8080'):format(node.address_for_containers()), port = 8080,
   gpu = p.offer_gpu, folder = programs.FOLDER,
 }
-step('make the folders for jobs', function()
+step('create job directories', function()
   process.run { 'mkdir', '-p', programs.FOLDER .. '/data', programs.FOLDER .. '/ipfs', idempotent = true }
 end)
 
@@ -90,7 +90,7 @@ for _, name in ipairs(programs.NAMES) do
 end
 
 local look = "to see each program's last log line, run: runbook run recipes/coophive/status"
-wait_until('the solver has an offer', {
+wait_until('wait for a resource offer', {
   timeout = '1m',
   every = '1s',
   why = function()
@@ -102,7 +102,7 @@ wait_until('the solver has an offer', {
     hint = 'run: runbook cancel @last, then run this recipe again with -p restart=solver',
   }
 end)
-wait_until('jobs can be ordered on the chain', {
+wait_until('wait for the on-chain job creator', {
   timeout = '1m',
   every = '1s',
   why = function()
@@ -114,7 +114,7 @@ wait_until('jobs can be ordered on the chain', {
   } > 0
 end)
 -- The offer and the price may date from before an outage, and a resume does not repeat the starts.
-step('check the programs', function()
+step('check service health', function()
   local problem = docker_daemon.problem()
   if problem then
     log('warning: jobs will fail until Docker is available and you run this recipe again: ' .. problem.message)

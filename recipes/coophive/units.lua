@@ -22,7 +22,7 @@ local p = recipe {
   needs = { ssh = '>=8.4' }, -- no lock: it helps where `production` has failed
 }
 
-local known = step('find the programs', function()
+local known = step('read the service hosts', function()
   return hosts.known() or fail {
     'this project has not deployed programs to any host', hint = 'runbook run recipes/coophive/production',
     final = true,
@@ -72,7 +72,7 @@ if p.action == 'stop' or p.action == 'restart' then
   if answers then
     jobs_at = found
   else
-    gate('go on without knowing which jobs run', { text = found.message .. '. A job that runs may be lost.' })
+    gate('approve skipping the job check', { text = found.message .. '. A job that runs may be lost.' })
   end
 end
 

@@ -77,7 +77,7 @@ end
 --- @param has_contracts boolean whether the contracts stand that belong to them
 --- @return table by name { address, key }
 function accounts.of_folder(folder, has_contracts)
-  step('keep the keys out of git', { on_replay = 'repeat' }, function()
+  step('add the keys to .gitignore', { on_replay = 'repeat' }, function()
     local file, rules = folder .. '/.gitignore', '\n*.key\n*.password\n'
     local old = fs.exists(file) and fs.read(file)
     if not old then
@@ -89,7 +89,7 @@ function accounts.of_folder(folder, has_contracts)
   local people = {}
   for _, name in ipairs(accounts.NAMES) do
     local path = ('%s/%s.key'):format(folder, name)
-    step('make the key of ' .. name, { on_replay = 'repeat' }, function()
+    step(('generate the %s key'):format(name), { on_replay = 'repeat' }, function()
       if fs.exists(path) then
         return
       elseif has_contracts then

@@ -224,7 +224,7 @@ end
 --- @param redeploy? string how to deploy all contracts again, for a hint
 --- @return table by name { address, … }
 function deployment.deploy(chain, at, redeploy)
-  step('tell hardhat the network', { on_replay = 'repeat' }, function()
+  step('configure the hardhat network', { on_replay = 'repeat' }, function()
     hide_from_git(at)
     fs.write(at.config, CONFIGURATION)
   end)
@@ -271,12 +271,12 @@ end
 
 --- Puts the folder aside that tells of a chain that is no more: hardhat-deploy would believe it, and do nothing.
 function deployment.put_old_aside(chain, at)
-  local lost = step('see whether the deployments are of this chain', function()
+  local lost = step('check the deployment records', function()
     local name, address = lost_contract(chain, noted(at).contracts)
     return name and ('%s at %s'):format(name, address)
   end)
   if lost then
-    step('put the old deployments aside', function()
+    step('archive stale deployment records', function()
       local aside = ('%s-before-%s'):format(at.folder, eth.connect({ url = at.url }).genesis:sub(3, 10))
       process.sh {
         '[ ! -e "$FROM" ] || mv -T --backup=numbered "$FROM" "$TO"', env = { FROM = at.folder, TO = aside },
@@ -366,7 +366,7 @@ end
 --- be deployed again, and ether would be lost.
 --- @param has_contracts boolean whether they stand on this chain
 function deployment.refuse_other(chain, at, has_contracts)
-  step('see whether the deployments are of this chain', function()
+  step('check the deployment records', function()
     local contracts = noted(at).contracts
     if has_contracts and not contracts.CoopHiveController then
       fail {

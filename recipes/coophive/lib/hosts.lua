@@ -177,7 +177,7 @@ end
 --- @param units table[]
 function hosts.wait_until_steady(units)
   local before, calm, problem = {}, 0, 'the programs have just started'
-  wait_until('the programs run on', {
+  wait_until('wait for stable services', {
     timeout = '2m',
     every = '3s',
     why = function()
@@ -229,7 +229,7 @@ end
 function hosts.wait_for_jobs(host, folder, name)
   local silent = 'the solver does not report its running jobs'
   local is_running, seen = deals.watcher(POLL_SECONDS), silent
-  local title = ('no job runs that needs %s'):format(name)
+  local title = ('wait for jobs that need %s'):format(name)
   local abandoned = wait_until(title, {
     timeout = '12h',
     every = POLL_SECONDS .. 's',
@@ -307,7 +307,7 @@ function hosts.remember(units)
     known.units[index] = { name = unit.name, host = unit.host.name }
     places[unit.name] = unit.host.name
   end
-  local silent = step('see that nothing runs where it was before', { on_replay = 'repeat' }, function()
+  local silent = step('check previous hosts', { on_replay = 'repeat' }, function()
     local silent = {}
     for _, old in ipairs((hosts.known() or { units = {} }).units) do
       local is_known = silent[#silent] == old.host
@@ -323,7 +323,7 @@ function hosts.remember(units)
         .. 'stopped and cannot start again, because they use the same keys as the new ones.',
     })
   end
-  step('remember where the programs are', function()
+  step('record the service hosts', function()
     state.put(PLACES, known)
   end)
 end

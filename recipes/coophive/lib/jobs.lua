@@ -81,7 +81,7 @@ end
 --- @param p table parameter deadline
 function jobs.wait_for_turn(p)
   local is_running, seen = deals.watcher(1), nil
-  wait_until('no other job runs', {
+  wait_until('wait for a free provider', {
     timeout = p.deadline,
     every = '1s',
     why = function()
@@ -157,7 +157,7 @@ end
 --- @param known table of deployment.known
 --- @return table of read_result
 function jobs.run(p, people, known)
-  step('begin the job', { on_replay = 'repeat' }, function()
+  step('submit the job', { on_replay = 'repeat' }, function()
     check_contracts(known)
     check_connections()
     local env = programs.of({
@@ -179,7 +179,7 @@ function jobs.run(p, people, known)
   finally(function()
     service.stop 'job'
   end)
-  local deal = wait_until('the job has ended', {
+  local deal = wait_until('wait for the job', {
     timeout = p.deadline,
     every = '1s',
     why = function()
@@ -241,7 +241,7 @@ end
 function jobs.run_on_chain(p, people, known)
   local contracts = known.contracts
   local chain = eth.chain { url = known.rpc_url, key = people.job_creator.key, chain_id = known.chain_id }
-  local ordered = step('order the job', { on_replay = 'repeat' }, function()
+  local ordered = step('submit the job on chain', { on_replay = 'repeat' }, function()
     check_on_chain_inputs(p)
     check_contracts(known)
     check_connections()
@@ -255,7 +255,7 @@ function jobs.run_on_chain(p, people, known)
     chain:send { 'approve(address,uint256)', { people.solver.address, deposit }, to = contracts.CoopHiveToken }
     return chain:send { 'runCowsay(string)', { text_of(p.inputs.Message) }, to = contracts.ExampleClient }
   end)
-  local job = step('read its number', function()
+  local job = step('read the job ID', function()
     for _, one in ipairs(chain:logs {
       'JobCreated(uint256 id, string message)', address = contracts.ExampleClient, from_block = ordered.block,
       to_block = ordered.block,
@@ -276,7 +276,7 @@ function jobs.run_on_chain(p, people, known)
     end
     return nil
   end
-  local content_id = wait_until('the job has its result', {
+  local content_id = wait_until('wait for the job result', {
     timeout = p.deadline,
     every = '1s',
     why = function()

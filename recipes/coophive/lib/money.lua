@@ -24,7 +24,7 @@ end
 --- Gives the admin what the others lack, and something for gas, from the unlocked account that each node of development
 --- has. Where the admin has it, nothing is sent.
 function money.give_to_admin(chain, people, names, amount)
-  return step('give ether to the admin', { on_replay = 'repeat' }, function()
+  return step('fund the admin', { on_replay = 'repeat' }, function()
     local needed = eth.ether(1)
     for _, name in ipairs(names) do
       local balance = chain:balance(people[name].address)
@@ -52,7 +52,7 @@ end
 --- Fills up each account that has less than half, from the chain's sender.
 --- @param names string[] of accounts
 function money.give_ether(chain, people, names, amount)
-  return each('give ether to', names, { jobs = 6 }, function(name)
+  return each('fund accounts', names, { jobs = 6 }, function(name)
     return chain:top_up { to = people[name].address, target = amount }.sent
   end)
 end
@@ -61,7 +61,7 @@ end
 --- @param token string its address
 function money.give_tokens(chain, token, people, names, amount)
   local coin = chain:contract(TOKEN, token)
-  return each('give tokens to', names, { jobs = 6, on_replay = 'repeat' }, function(name)
+  return each('transfer tokens', names, { jobs = 6, on_replay = 'repeat' }, function(name)
     local balance = coin:balanceOf(people[name].address)
     local is_poor = balance * 2 < amount
     if is_poor then
@@ -75,7 +75,7 @@ end
 --- @param wanted table wei by name of account
 function money.wait(chain, people, wanted)
   local lacking, said = {}, ''
-  wait_until('the accounts have what they need', {
+  wait_until('wait for funds', {
     timeout = '7d',
     every = '5s',
     why = function()
@@ -138,7 +138,7 @@ end
 --- @param known table of deployment.known
 --- @return string
 function money.show(known, people)
-  return step('look at the balances', function()
+  return step('read balances', function()
     local lines = {}
     for _, name in ipairs(accounts.NAMES) do
       local address = people[name].address

@@ -46,7 +46,7 @@ end
 --- The address by which containers reach this machine, which reaches itself by it too; 127.0.0.1 where docker does not
 --- run.
 function node.address_for_containers()
-  return step('find where containers reach this machine', bridge_address)
+  return step('find the Docker bridge address', bridge_address)
 end
 
 -- On the bridge and on this machine, not on the network: the chain's own account is unlocked.
@@ -96,7 +96,7 @@ function node.start(p)
       name = node.NAME, ready = { port = port }, -- without restart: it would begin an empty chain without a word
     }
   end
-  local client = wait_until('the chain answers', {
+  local client = wait_until('wait for the chain', {
     timeout = '1m',
     every = '500ms',
     why = function()

@@ -75,7 +75,7 @@ end
 --- Records that the chain is running, so that `check` rejects another node from here on.
 --- @param p coophive.BootParameters
 function node_options.record(p)
-  step('record the kind of node', function()
+  step('record the node type', function()
     state.put(KEY, { boot = this_boot, node = p.node, rpc_url = p.rpc_url })
   end)
 end

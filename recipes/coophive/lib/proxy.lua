@@ -53,7 +53,7 @@ end
 --- @param p table parameters url, certificate, certificate_key, solver_port
 function proxy.write(host, p)
   local name, port = p.url:match '^https://([^/:]+):?(%d*)'
-  step('write the site of nginx', function()
+  step('configure nginx', function()
     local previous = step('read the previous site', function()
       local found = host:run { 'cat', FILE, reads = true, check = false }
       return found.code == 0 and found.stdout
@@ -83,9 +83,9 @@ end
 --- Waits until the solver answers by its public URL, and checks that websockets get through.
 --- @param p table parameters url, solver_port
 function proxy.check(p)
-  proxy.wait('the solver answers by its public URL', p.url .. '/api/v1/deals', '2m',
+  proxy.wait('wait for the public solver URL', p.url .. '/api/v1/deals', '2m',
     ('the proxy must forward all requests to port %d'):format(p.solver_port))
-  step('see that websockets get through', function()
+  step('check the websocket proxy', function()
     local said = process.run({
       'curl', '--silent', '--http1.1', '--max-time', '3', '--output', '/dev/null', '--write-out', '%{http_code}',
       '--header', 'Connection: Upgrade', '--header', 'Upgrade: websocket', '--header', 'Sec-WebSocket-Version: 13',

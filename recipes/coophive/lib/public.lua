@@ -33,8 +33,9 @@ local KNOWN_TOKEN = '5ca0fc03-d625-456e-bca7-8e732309165f'
 local function passwords(folder)
   local made = {}
   for _, name in ipairs { 'postgres', 'keycloak', 'token' } do
+    local what = name == 'token' and 'keycloak token' or name .. ' password'
     local path = ('%s/%s.password'):format(folder, name)
-    step('make the password of ' .. name, { on_replay = 'repeat' }, function()
+    step('generate the ' .. what, { on_replay = 'repeat' }, function()
       if not fs.exists(path) then
         eth.random_key { path = path }
       end
@@ -94,9 +95,9 @@ function public.up(host, p, people, known)
     }
   end)
   local look = 'docker compose --project-name coopsaas logs %s (on the host ' .. host.name .. ')'
-  proxy.wait('the web application answers', p.saas_url .. '/api/v1/modules', '5m',
+  proxy.wait('wait for the web application', p.saas_url .. '/api/v1/modules', '5m',
     'the API may start later than the web page. For details, run: ' .. look:format 'api')
-  wait_until('the faucet answers', {
+  wait_until('wait for the faucet', {
     timeout = '1m',
     every = '2s',
     why = function()

@@ -39,7 +39,7 @@ function redeployment.run(coophive, people, known)
   sources.compile(at)
   redeployment.archive_records(at)
   local contracts = deployment.deploy(chain, at, 'repeat your command')
-  local deployed = step('read the contracts back', function()
+  local deployed = step('check and record the contracts', function()
     local hint = 'to deploy all contracts again, repeat the command'
     sources.reject_changes(at, hint)
     deployment.check(chain, at, contracts, hint)

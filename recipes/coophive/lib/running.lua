@@ -148,7 +148,7 @@ end
 --- @param names string[]
 --- @return string
 function running.look(names)
-  return step('look at the programs', function()
+  return step('read service status', function()
     local lines = {}
     for _, name in ipairs(names) do
       local one = known(name)

@@ -11,7 +11,7 @@ test('the chain is removed where somebody agrees, through crashes', function()
     after = boot, params = PARAMS, answers = { ['remove the chain'] = true },
     calls = { ['http.get'] = test.failure('RB0701', 'connection refused') },
   })
-  test.equal({ clean.status, clean.steps['see what would be lost'].result }, { 'ok', '33 blocks' })
+  test.equal({ clean.status, clean.steps['read the chain height'].result }, { 'ok', '33 blocks' })
   local again = test.run('../balances.lua', { after = clean, params = PARAMS })
   test.equal(again.error.message, 'no contracts are deployed yet')
 end)

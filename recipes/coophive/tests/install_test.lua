@@ -30,7 +30,7 @@ end
 test('accounts of development are written, and those that are there stay, through crashes', function()
   local run = install()
   test.equal({ run.status, run.steps['write the accounts'].state }, { 'ok', 'ok' })
-  test.equal(run.steps['see that docker has the GPU'].state, 'skipped')
+  test.equal(run.steps['check the nvidia runtime'].state, 'skipped')
   local built = {}
   for _, call in ipairs(run.calls) do
     built[#built + 1] = call.step == 'build coophive' and table.concat(call.options.argv, ' ') or nil
@@ -95,7 +95,7 @@ test('a machine without docker gets all but the image of the faucet', function()
   local run = test.run('../install.lua', {
     files = { ['coophive/go.mod'] = 'module coophive\n' }, calls = calls, params = { coophive = 'coophive' },
   })
-  test.equal({ run.status, run.steps['build its image'].state }, { 'ok', 'skipped' })
+  test.equal({ run.status, run.steps['build the faucet image'].state }, { 'ok', 'skipped' })
 end)
 
 test('a stopped Docker daemon only skips the steps that need it', function()
@@ -108,7 +108,7 @@ test('a stopped Docker daemon only skips the steps that need it', function()
   local run = test.run('../install.lua', {
     files = { ['coophive/go.mod'] = 'module coophive\n' }, calls = calls, params = { coophive = 'coophive' },
   })
-  test.equal({ run.status, run.steps['build its image'].state, run.steps['see that docker has the GPU'].state },
+  test.equal({ run.status, run.steps['build the faucet image'].state, run.steps['check the nvidia runtime'].state },
     { 'ok', 'skipped', 'skipped' })
 end)
 
@@ -119,5 +119,5 @@ test('what boot needs is installed before the faucet can fail', function()
     files = { ['coophive/go.mod'] = 'module coophive\n' }, calls = calls, params = { coophive = 'coophive' },
   })
   test.equal({ run.error.path, run.steps['write the accounts'].state, run.steps['compile the contracts'].state },
-    { 'get the faucet', 'ok', 'ok' })
+    { 'clone the faucet', 'ok', 'ok' })
 end)

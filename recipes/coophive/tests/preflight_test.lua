@@ -24,7 +24,7 @@ end
 local function expect_early_failure(options, message)
   local run = test.run('../production.lua', options)
   assert(run.error and run.error.message:find(message, 1, true), 'no error says: ' .. message)
-  test.equal(run.steps['see what the accounts need'], nil)
+  test.equal(run.steps['calculate required funds'], nil)
 end
 
 test('a missing certificate is found before the contracts are paid for', function()

@@ -56,7 +56,7 @@ test('typed again it pays nobody and starts nothing anew; a change starts only w
   local started = machines.state().started
   test.equal({ changed.status, #started }, { 'ok', 7 })
   test.equal({ started[6], started[7] }, { 'solver on vm1', 'resource-provider on vm2' }) -- one forgets the old offer
-  test.equal(changed.steps['no job runs that needs solver'].state, 'ok')
+  test.equal(changed.steps['wait for jobs that need solver'].state, 'ok')
   test.equal(changed.steps['see whether an old resource-provider runs on vm2'].result, false) -- it has ended before
   test.equal(#machines.state().jobs, 0) -- it has waited for both
 end)
@@ -184,7 +184,7 @@ test('programs can be stopped while the host of the solver is dead, when somebod
   local params = { action = 'stop', unit = 'resource-provider' }
   local stopped = test.run('../units.lua', { after = run, params = params })
   test.equal(stopped.status, 'waiting')
-  test.equal(stopped:resume({ answers = { ['go on without knowing which jobs run'] = true } }).status, 'ok')
+  test.equal(stopped:resume({ answers = { ['approve skipping the job check'] = true } }).status, 'ok')
 end)
 
 test('keys are made once, for their owner alone, and nothing happens until somebody has sent money', function()
@@ -301,9 +301,9 @@ test('an rpc_url of another chain does not hide the contracts', function()
     return is_other and call.chain_id and test.failure('RB1016', 'another chain') or chain['eth.connect'](call)
   end }
   local again = test.run('../production.lua', { after = run, params = first.params, calls = calls })
-  test.equal({ again.status, again.steps['see whether the contracts stand'].state }, { 'failed', 'failed' })
+  test.equal({ again.status, again.steps['check for deployed contracts'].state }, { 'failed', 'failed' })
   is_other = false
-  test.equal(again:resume().steps['see whether the contracts stand'].result, true)
+  test.equal(again:resume().steps['check for deployed contracts'].result, true)
 end)
 
 test('contracts that somebody has changed at once are remembered all the same', function()
@@ -315,7 +315,7 @@ test('contracts that somebody has changed at once are remembered all the same', 
   test.equal({ run.status, run.exit }, { 'cancelled', 12 })
   local calls = { ['eth.call'] = chain['eth.call'] }
   local again = test.run('../production.lua', { after = run, params = first.params, calls = calls })
-  test.equal({ again.status, again.steps['see whether the contracts stand'].result }, { 'ok', true })
+  test.equal({ again.status, again.steps['check for deployed contracts'].result }, { 'ok', true })
 end)
 
 test('the web application and the faucet get keys and passwords of their own', function()

@@ -185,7 +185,7 @@ test('a program that loses the chain after its start fails the run, and missing 
   local run = test.run('../services.lua', {
     after = booted(coophive.chain(), calls[1]), params = { coophive = 'coophive' }, calls = calls,
   })
-  test.equal({ run.status, run.error.path }, { 'cancelled', 'check the programs' })
+  test.equal({ run.status, run.error.path }, { 'cancelled', 'check service health' })
   assert(table.concat(run.log):find 'warning: jobs will fail until Docker is available')
 end)
 

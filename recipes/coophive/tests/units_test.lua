@@ -66,7 +66,7 @@ test('an offer that a past job has used does not show that the provider works', 
   options.calls['http.get'] = function(call)
     return { status = 200, value = call.url:find 'active=true' and {} or { { id = 'offer', state = 3 } } }
   end
-  test.equal(test.run('../production.lua', options).error.path, 'the solver has an offer')
+  test.equal(test.run('../production.lua', options).error.path, 'wait for a resource offer')
 end)
 
 test('a bacalhau that started without Docker is reported and restarted', function()
@@ -92,7 +92,7 @@ test('a proxy that breaks after its check fails the last step', function()
   local options = prepare()
   local respond = options.calls['http.get']
   options.calls['http.get'] = function(call)
-    return call.step == 'check the programs' and { status = 502 } or respond(call)
+    return call.step == 'check service health' and { status = 502 } or respond(call)
   end
   assert(test.run('../production.lua', options).error.message:find 'no longer responds at its public URL')
 end)

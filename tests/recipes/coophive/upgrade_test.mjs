@@ -99,7 +99,7 @@ test('the local stack after an upgrade', async (t) => {
 
   await t.test('an on-chain job that the released version has ordered', async () => {
     installation.installReleased();
-    const args = ['run', 'coophive/run_job', '-p', 'on_chain=true', '--until', 'read its number'];
+    const args = ['run', 'coophive/run_job', '-p', 'on_chain=true', '--until', 'read the job ID'];
     const before = (await machine.ask(`${api}/deals`)).length;
     await installation.runbook(args, options);
     installation.installCurrent();
