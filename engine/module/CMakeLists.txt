@@ -1,1 +1,2 @@
-runbook_library(runbook_module HOT SOURCES command_options.cc decoded_output.cc module.cc module_list.cc LINK runbook_base)
+runbook_library(runbook_module HOT SOURCES command_options.cc decoded_output.cc module.cc module_list.cc
+  COLD_SOURCES env_file.cc LINK runbook_base)

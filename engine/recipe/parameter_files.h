@@ -7,7 +7,7 @@
 
 #include "engine/base/formats/written_values.h"
 #include "engine/base/json.h"
-#include "engine/recipe/env_file.h"
+#include "engine/module/env_file.h"
 #include "engine/recipe/given_file.h"
 
 namespace runbook {

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "engine/base/json.h"
-#include "engine/recipe/env_file.h"
+#include "engine/module/env_file.h"
 #include "engine/recipe/given_file.h"
 #include "engine/recipe/parameter_declaration.h"
 

@@ -2,6 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <map>
+
 #include "engine/base/formats/csv.h"
 #include "engine/base/fs/file.h"
 #include "engine/base/fs/local_path.h"
@@ -9,6 +12,7 @@
 #include "engine/base/id.h"
 #include "engine/base/parse_budget.h"
 #include "engine/base/text/utf8.h"
+#include "engine/module/env_file.h"
 #include "engine/module/parse_limit.h"
 #include "engine/store/shared_store.h"
 #include "modules/fs/change.h"
@@ -54,6 +58,39 @@ std::string content_of(const files::Overlay* overlay, const std::string& path) {
 
 Json status_of(const files::Overlay* overlay, const std::string& path) {
   return overlay != nullptr ? overlay->stat(path) : files::look(path);
+}
+
+/// Returns the last line that sets each variable.
+std::map<std::string, EnvValue> env_lines(const std::string& text, const std::string& path) {
+  std::map<std::string, EnvValue> lines;
+  try {
+    for (const EnvValue& line : parse_env_file(text)) {
+      lines.insert_or_assign(line.name, line);
+    }
+  } catch (const Error& error) {
+    refuse(Code::encoding_invalid, fmt::format("{}: {}", path, error.message),
+           "correct that line, then runbook resume");
+  }
+  return lines;
+}
+
+Json env_variables(const std::string& text, const std::string& path,
+                   const std::vector<std::string>& names) {
+  Json variables = Json::object();
+  for (const auto& [name, line] : env_lines(text, path)) {
+    if (std::ranges::find(names, name) == names.end()) {
+      continue;
+    }
+    const std::string defect =
+        line.is_unclosed ? "starts with a quote that does not close" : shell_difference(line);
+    if (!defect.empty()) {
+      refuse(Code::encoding_invalid,
+             fmt::format("{}:{}: the value of {} {}", path, line.line, name, defect),
+             "correct that line, then runbook resume");
+    }
+    variables[name] = line.value;
+  }
+  return variables;
 }
 
 /// Returns the names of files, which can be any bytes, if Lua can receive them all.
@@ -123,6 +160,14 @@ Task<Json> csv(Call& call) {
     const ParseBudget budget(limit, path);
     return parse_csv(clean_text(content_of(overlay, path), path), path,
                      separator.empty() ? '\0' : separator.front());
+  });
+}
+
+Task<Json> env(Call& call) {
+  return inspect(call, [path = call.text("path"),
+                        names = call.options().at("names").get<std::vector<std::string>>()](
+                           const files::Overlay* overlay) {
+    return env_variables(clean_text(content_of(overlay, path), path), path, names);
   });
 }
 

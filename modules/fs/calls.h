@@ -12,6 +12,7 @@ Task<Json> exists(Call& call);
 Task<Json> list(Call& call);
 Task<Json> text(Call& call);
 Task<Json> csv(Call& call);
+Task<Json> env(Call& call);
 Task<Json> glob(Call& call);
 Task<Json> file_sha256(Call& call);
 Task<Json> write(Call& call);

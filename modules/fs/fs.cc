@@ -95,6 +95,25 @@ Function csv_function() {
       .replay = kReadsContent};
 }
 
+Function env_function() {
+  return {
+      .name = "env",
+      .effect = Effect::read,
+      .summary =
+          "Reads variables from a file of NAME=VALUE lines, such as .env. The syntax is that "
+          "of -P: nothing is expanded, and a value that a shell would read differently is an "
+          "error.",
+      .options = {as_input(path_option("path", "the file")),
+                  {"names", Type::strings, Required::yes, "the variables to read"},
+                  {"keep", Type::data, Required::no,
+                   "variables to treat as secrets, as { name = \"/VARIABLE\" }"}},
+      .returns = {"table<string, string>", "the values by name, without those that are not set"},
+      .errors = {Code::file_not_found, Code::file_unreadable, Code::file_too_large,
+                 Code::encoding_invalid, Code::secret_missing, Code::secret_too_short},
+      .run = fs_calls::env,
+      .replay = kReadsContent};
+}
+
 Function sha256_function() {
   return {.name = "sha256",
           .effect = Effect::read,
@@ -268,9 +287,9 @@ Module fs_module() {
   return {.name = "fs",
           .summary = "Files and directories.",
           .functions = {read_function(), text_function(), rows_function(), csv_function(),
-                        sha256_function(), stat_function(), exists_function(), list_function(),
-                        glob_function(), write_function(), copy_function(), remove_function(),
-                        make_directory_function(), temp_function()},
+                        env_function(), sha256_function(), stat_function(), exists_function(),
+                        list_function(), glob_function(), write_function(), copy_function(),
+                        remove_function(), make_directory_function(), temp_function()},
           .is_local = true};
 }
 

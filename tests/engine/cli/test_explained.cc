@@ -52,6 +52,7 @@ class Place {
                   "output { file = p.database .. '.sql' }\n");
     folder_.write("hosts.yaml", "web1: { ip: 10.0.0.1 }\n");
     folder_.write("nodes.csv", "name,password\nada,hunter2hunter2\n");
+    folder_.write("app/.env", "DB_USER=ada\nDB_PASSWORD=hunter2hunter2\n");
     folder_.write("logins.txt", "ada hunter2hunter2\n");
     folder_.write("web.yaml.mustache", "replicas: {{replicas}}\n");
     for (const char* file : {"report.html", "templates/job.toml", "VERSION", "motto.txt",

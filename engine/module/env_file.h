@@ -1,5 +1,5 @@
 #pragma once
-// Env files: NAME=VALUE lines, as docker compose and shells read them. Internal to engine/recipe.
+// Env files: NAME=VALUE lines, as docker compose and shells read them.
 
 #include <cstddef>
 #include <string>

@@ -1,4 +1,4 @@
-#include "engine/recipe/env_file.h"
+#include "engine/module/env_file.h"
 
 #include <fmt/format.h>
 
