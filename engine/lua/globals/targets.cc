@@ -12,6 +12,7 @@
 #include "engine/lua/globals/handle_sites.h"
 #include "engine/lua/state.h"
 #include "engine/lua/values.h"
+#include "engine/step/dry_run.h"
 
 namespace runbook::lua {
 namespace {
@@ -110,6 +111,13 @@ std::string recorded_target_name(const Session& session, const std::string& name
   return name;
 }
 
+/// Whether a dry run has skipped a change that may start the server that it could not reach.
+bool may_start_later(const Globals& globals, const Error& error) {
+  const DryRun* dry_run = globals.session.dry_run;
+  return dry_run != nullptr && error.code == Code::http_connection &&
+         dry_run->is_caused_by_plan(error);
+}
+
 }  // namespace
 
 Task<void> declare_target(Globals& globals, Scope& scope, Target target) {
@@ -120,7 +128,15 @@ Task<void> declare_target(Globals& globals, Scope& scope, Target target) {
     throw RecordEnds();
   }
   if (!known) {
-    Json value = co_await globals.look(target.read, scope, target.arguments);
+    Json value;
+    try {
+      value = co_await globals.look(target.read, scope, target.arguments);
+    } catch (const Error& error) {
+      if (!may_start_later(globals, error)) {
+        throw;
+      }
+      co_return;
+    }
     value = recordable(globals.session.vault, value);
     globals.session.journal.append(
         event::TargetRecorded{.name = target.name, .value = std::move(value)},

@@ -8,7 +8,7 @@ namespace runbook::lua {
 /// Adds a target of the recipe. If the run has none of this name yet, reads and records it. Else a
 /// later session compares it before its first action, or now if that is past. Throws as
 /// check_target() does, and RecordEnds where it would have to be read in a session that only
-/// replays.
+/// replays. A dry run records nothing if its skipped changes may start the target's server.
 Task<void> declare_target(Globals& globals, Scope& scope, Target target);
 
 /// Reads the target again. Throws SessionStop if its `verify` does not accept it, or without one if
