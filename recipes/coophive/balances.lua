@@ -12,4 +12,8 @@ local p = recipe {
 }
 
 local people = accounts.of_env(p.coophive .. '/.env')
-output { balances = money.show(deployment.known(), people) }
+local known = deployment.known()
+local balances = step('read balances', function()
+  return money.describe(known, people)
+end)
+output { balances = balances }

@@ -1,4 +1,5 @@
 -- Starts a local chain, deploys CoopHive's contracts and funds the accounts. A second run does only the missing work.
+-- The comments name the commands of CoopHive's ./stack script that the steps replace.
 --
 --   runbook run recipes/coophive/boot
 --   runbook run recipes/coophive/boot -p redeploy=true
@@ -8,7 +9,6 @@ local deployment = require 'deployment'
 local eth = require 'eth'
 local money = require 'money'
 local node = require 'node'
-local node_options = require 'node_options'
 local parameters = require 'parameters'
 local sources = require 'sources'
 
@@ -19,7 +19,6 @@ local p = recipe {
     node = param.enum {
       'docker', 'geth', 'anvil', 'running',
       default = 'docker',
-      may_change = true,
       help = 'how to run the chain: "docker" (geth in a container), "geth" (local geth), "anvil" (local anvil) or '
         .. '"running" (use the node already at rpc_url)',
     },
@@ -34,48 +33,77 @@ local p = recipe {
 }
 
 local SERVICES = { 'faucet', 'solver', 'mediator', 'resource_provider', 'job_creator', 'directory' }
+local ETHER, TOKENS = eth.ether(1000), eth.ether(100000)
 
 local people = accounts.of_env(p.coophive .. '/.env')
-node_options.check(p)
+local services = accounts.addresses(people, SERVICES)
+local at = deployment.at(p, 'geth', people)
+local redeploy = ('to deploy all contracts again on this chain, run: %s -p redeploy=true'):format(node.boot_command(p))
 
--- Start the chain (./stack geth).
-local ws_url = node.start(p)
-node_options.record(p)
+-- geth
+step('start the chain', { timeout = '10m', on_replay = 'repeat', undo = node.undo_start }, function()
+  if not node.is_running(p) then -- fails if it runs with other parameters
+    node.start(p)
+  end
+end)
+local ws_url = wait_until('wait for the chain', { timeout = '1m', every = '500ms' }, function()
+  return node.websocket_url(p.rpc_url)
+end)
 local chain = eth.chain { url = p.rpc_url, key = people.admin.key, chain_id = p.chain_id }
 
--- Give ether to the admin, then to the services (./stack fund-admin, fund-services-ether). Accounts that have enough
--- get nothing.
-money.give_to_admin(chain, people, SERVICES, eth.ether(1000))
-money.give_ether(chain, people, SERVICES, eth.ether(1000))
+-- fund-admin, fund-services-ether
+local required = step('calculate required funds', function()
+  return money.missing_ether(chain, services, ETHER) + eth.ether(1) -- for gas
+end)
+step('fund the admin', { on_replay = 'repeat' }, function()
+  money.fund_admin(chain, people, required)
+end)
+each('fund accounts', services, { jobs = 6 }, function(address)
+  chain:top_up { to = address, target = ETHER }
+end)
 
--- Compile the contracts (./stack compile-contracts).
-local at = deployment.at(p, 'geth', people)
-sources.compile(at)
+-- compile-contracts
+step('compile the contracts', function()
+  sources.compile(at)
+end)
 
--- Put the old deployments aside if the chain was reset, or on request (./stack clean-deploy).
-local boot = node_options.boot_command(p)
-local redeploy_hint = ('to deploy all contracts again on this chain, run: %s -p redeploy=true'):format(boot)
-deployment.put_old_aside(chain, at)
-if p.redeploy then
-  require('redeployment').archive_records(at)
-else
-  step('compare the contracts with the checkout', function()
-    sources.reject_changes(at, redeploy_hint)
+-- clean-deploy: without its records, Hardhat runs all deploy scripts again.
+local keeps_records = not p.redeploy and step('check the deployment records', function()
+  return deployment.records_match(chain, at, redeploy)
+end)
+if not keeps_records then
+  step('archive the deployment records', function()
+    deployment.archive(at, p.redeploy)
   end)
 end
 
--- Deploy the contracts (./stack deploy-contracts).
-local contracts = deployment.deploy(chain, at, ('run: %s -p redeploy=true'):format(boot))
-local known = step('check and record the contracts', function()
-  sources.reject_changes(at, redeploy_hint) -- a contract may have been edited while the run was interrupted
-  deployment.check(chain, at, contracts, redeploy_hint)
+-- deploy-contracts
+step('compare the contracts with the checkout', function()
+  sources.reject_changes(at, redeploy)
+end)
+step('configure the hardhat network', { on_replay = 'repeat' }, function()
+  deployment.configure(at)
+end)
+local contracts = step('deploy the contracts', deployment.step_options(chain, at), function()
+  return deployment.deploy(chain, at, redeploy)
+end)
+step('check the contracts', function()
+  sources.reject_changes(at, redeploy) -- a contract may have been edited while the run was interrupted
+  deployment.check(chain, at, contracts, redeploy)
+end)
+local known = step('record the contracts', function()
   return deployment.remember(chain, at, contracts, {
-    rpc_url = p.rpc_url, ws_url = ws_url, chain_id = p.chain_id, boot = boot,
+    rpc_url = p.rpc_url, ws_url = ws_url, chain_id = p.chain_id, boot = node.boot_command(p),
   })
 end)
 
--- Give tokens to the services (./stack fund-services-tokens).
-money.give_tokens(chain, known.contracts.CoopHiveToken, people, SERVICES, eth.ether(100000))
+-- fund-services-tokens
+each('transfer tokens', services, { jobs = 6, on_replay = 'repeat' }, function(address)
+  money.top_up_tokens(chain, known.contracts.CoopHiveToken, address, TOKENS)
+end)
 
--- Look at the balances (./stack balances).
-output { controller = known.contracts.CoopHiveController, balances = money.show(known, people) }
+-- balances
+local balances = step('read balances', function()
+  return money.describe(known, people)
+end)
+output { controller = known.contracts.CoopHiveController, balances = balances }

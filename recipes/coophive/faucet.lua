@@ -20,8 +20,22 @@ local PAYOUT = 100 -- ether, and as many tokens
 
 local people = accounts.of_env(p.coophive .. '/.env')
 local known = deployment.known()
-step('check that Docker is running', docker_daemon.check)
-local chain = known.rpc_url:gsub('//[^:/]+', '//' .. node.address_for_containers())
+-- The faucet responds even if it has nothing to pay out.
+step('check the balance of the faucet', function()
+  local account, token = people.faucet.address, known.contracts.CoopHiveToken
+  local tokens = eth.call { 'balanceOf(address) returns (uint256)', { account }, to = token, url = known.rpc_url }
+  if tokens < eth.ether(PAYOUT) or eth.balance { account, url = known.rpc_url } <= eth.ether(PAYOUT) then
+    fail {
+      "the faucet's balance is too low for a payout", final = true,
+      hint = 'to top it up, run: ' .. (known.boot or 'runbook run recipes/coophive/boot'),
+    }
+  end
+end)
+local address = step('find the Docker bridge address', function()
+  docker_daemon.check()
+  return node.bridge_address()
+end)
+local chain = known.rpc_url:gsub('//[^:/]+', '//' .. address)
 step('start the faucet', { timeout = '5m', on_replay = 'repeat' }, function()
   running.container('faucet', {
     'hive-faucet', '--faucet.amount=' .. PAYOUT, '--faucet.tokenamount=' .. PAYOUT, '--faucet.minutes=1',
@@ -39,18 +53,5 @@ wait_until('wait for the faucet', {
   end,
 }, function()
   return (pcall(http.get, 'http://127.0.0.1:8085/api/info')) -- or the reason above would not be said
-end)
--- The faucet responds even if it has nothing to pay out.
-step('check the balance of the faucet', function()
-  local is_read, result = pcall(function()
-    local address, token = people.faucet.address, known.contracts.CoopHiveToken
-    local tokens = eth.call { 'balanceOf(address) returns (uint256)', { address }, to = token, url = known.rpc_url }
-    return tokens >= eth.ether(PAYOUT) and eth.balance { address, url = known.rpc_url } > eth.ether(PAYOUT)
-  end)
-  if not is_read then
-    log("warning: cannot read the faucet's balance: " .. result.message)
-  elseif not result then
-    log("warning: the faucet's balance is too low for a payout. To top it up, run recipes/coophive/boot again")
-  end
 end)
 output { faucet = 'http://127.0.0.1:8085' }

@@ -139,18 +139,17 @@ if p.certificate then
     end
   end)
 end
-local faucet_warning
 if saas then
-  faucet_warning = step('find the faucet checkout', { on_replay = 'repeat' }, function()
+  step('find the faucet checkout', function()
     if not fs.exists(p.eth_faucet) then
       fail {
         'there is no checkout of eth-faucet in ' .. p.eth_faucet,
         hint = 'to clone it, run recipes/coophive/install; then resume this run',
       }
     end
-    return faucets.remember(saas, p)
   end)
 end
+faucets.check_previous(saas, p)
 
 local has_contracts = step('check for deployed contracts', function()
   return deployment.stand('production', p.rpc_url, p.chain_id)
@@ -160,9 +159,6 @@ local chain = eth.chain { url = p.rpc_url, key = people.admin.key, chain_id = p.
 local at = deployment.at(p, 'production', people)
 deployment.refuse_other(chain, at, has_contracts)
 local needed = step('calculate required funds', function()
-  if saas then
-    log 'warning: deploying the web application and the faucet has been tested only against mocks'
-  end
   local enough = p.service_funds
   local amounts = {
     admin = enough, faucet = enough, solver = enough, mediator = enough, resource_provider = enough,
@@ -186,7 +182,7 @@ end)
 money.wait(chain, people, needed)
 
 local keeps_contracts = p.keep_contracts and has_contracts
-local changes_hint = 'restore the deployed version of these contracts in the checkout, then run this recipe again'
+local changes_hint = 'restore the deployed version of these files in the checkout, then run this recipe again'
 if has_contracts then
   changes_hint = changes_hint .. '. To install only the programs, add -p keep_contracts=true'
 end
@@ -196,11 +192,18 @@ if keeps_contracts then
     return hardhat.deployments({ network = at.network, cwd = at.cwd }).contracts
   end)
 else
-  sources.compile(at)
+  step('compile the contracts', function()
+    sources.compile(at)
+  end)
   step('compare the contracts with the checkout', function()
     sources.reject_changes(at, changes_hint) -- before hardhat deploy, which may replace a changed contract
   end)
-  contracts = deployment.deploy(chain, at)
+  step('configure the hardhat network', { on_replay = 'repeat' }, function()
+    deployment.configure(at)
+  end)
+  contracts = step('deploy the contracts', deployment.step_options(chain, at), function()
+    return deployment.deploy(chain, at, changes_hint)
+  end)
 end
 local known = step('check and record the contracts', function()
   local remembered = deployment.remember(chain, at, contracts) -- first: they stand, also if somebody has changed them
@@ -212,7 +215,9 @@ local known = step('check and record the contracts', function()
 end)
 -- Without these no job runs: providers leave a deposit, and the solver pays for jobs from the chain.
 local paid = { 'faucet', 'resource_provider', 'solver', saas and 'job_creator' or nil }
-money.give_tokens(chain, known.contracts.CoopHiveToken, people, paid, eth.ether(100000))
+each('transfer tokens', accounts.addresses(people, paid), { jobs = 6, on_replay = 'repeat' }, function(address)
+  money.top_up_tokens(chain, known.contracts.CoopHiveToken, address, eth.ether(100000))
+end)
 
 local all = programs.of {
   people = people, controller = known.contracts.CoopHiveController, genesis = known.genesis, ws_url = p.ws_url,
@@ -220,12 +225,11 @@ local all = programs.of {
 }
 all.solver.env.SERVER_HOST = (p.certificate or keeps_loopback) and LOOPBACK or nil -- only the proxy has to reach it
 local places = { bacalhau = provider, ['resource-provider'] = provider }
-local ports = { solver = p.solver_port, bacalhau = all.bacalhau.ready.port }
 local units, silent = {}, {} -- silent: those that do not say that they work
 for index, name in ipairs(programs.NAMES) do
   local version = versions[name] or versions.coophive
-  units[index] = hosts.unit(places[name] or main, name, all[name], version, ports[name], p)
-  silent[#silent + 1] = not ports[name] and units[index] or nil
+  units[index] = hosts.unit(places[name] or main, name, all[name], version, all[name].port, p)
+  silent[#silent + 1] = not all[name].port and units[index] or nil
 end
 hosts.remember(units)
 
@@ -254,13 +258,14 @@ wait_until('wait for a resource offer', {
     hint = 'runbook run recipes/coophive/units -p action=restart -p unit=solver; then runbook resume ' .. run_id(),
   }
 end)
-local has_price, problem = pcall(wait_until, 'wait for the job price', { timeout = '2m', every = '5s' }, function()
+wait_until('wait for the job price', {
+  timeout = '2m',
+  every = '5s',
+  why = 'the job creator has not set the job price on the chain. To see its log, run: runbook run '
+    .. 'recipes/coophive/units -p action=logs -p unit=job-creator',
+}, function()
   return chain:call { 'getRequiredDeposit() returns (uint256)', to = known.contracts.CoopHiveOnChainJobCreator } > 0
 end)
-if not has_price then -- jobs that are sent to the solver work without it
-  log(('warning: jobs that are ordered on the chain may not run: %s. To see the log of the job creator, run: runbook '
-    .. 'run recipes/coophive/units -p action=logs -p unit=job-creator'):format(problem.message))
-end
 if saas then
   public.up(saas, p, people, known)
 end
@@ -277,9 +282,5 @@ step('check service health', { on_replay = 'repeat' }, function()
       hint = ('make the proxy forward to port %d on %s; then runbook resume'):format(p.solver_port, p.host),
     }
   end
-  faucets.check_previous(p.saas_host)
 end)
-if faucet_warning then
-  log('warning: ' .. faucet_warning)
-end
 output { solver = p.url, controller = known.contracts.CoopHiveController }

@@ -28,8 +28,8 @@ local p = recipe {
 if type(p.inputs) ~= 'table' or p.inputs[1] ~= nil then
   fail { 'inputs must be a JSON object', hint = [[-p 'inputs={"Message":"moo"}']], exit = 2, final = true }
 end
-if p.on_chain and not (p.module:find '^cowsay:' and p.inputs.Message) then
-  fail { [[only cowsay can run on chain: -p on_chain=true -p 'inputs={"Message":"moo"}']], exit = 2, final = true }
+if p.on_chain then
+  jobs.check_on_chain_inputs(p)
 end
 local people = accounts.of_env(p.coophive .. '/.env')
 local known = deployment.known()

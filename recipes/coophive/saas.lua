@@ -38,8 +38,10 @@ end
 
 local people = accounts.of_env(p.coophive .. '/.env')
 local known = deployment.known()
-step('check that Docker is running', docker_daemon.check)
-local address = node.address_for_containers()
+local address = step('find the Docker bridge address', function()
+  docker_daemon.check()
+  return node.bridge_address()
+end)
 step('write the compose override', function()
   local url = known.ws_url:gsub('//[^:/]+', '//' .. address)
   fs.write(p.coophive .. '/' .. COMPOSE_FILE, COMPOSE:format(url, known.chain_id))

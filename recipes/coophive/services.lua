@@ -5,10 +5,12 @@
 --   runbook run recipes/coophive/services -p redeploy=true
 
 local accounts = require 'accounts'
+local crypto = require 'crypto'
 local deployment = require 'deployment'
 local docker_daemon = require 'docker_daemon'
 local eth = require 'eth'
 local health = require 'health'
+local json = require 'json'
 local money = require 'money'
 local node = require 'node'
 local offers = require 'offers'
@@ -36,9 +38,6 @@ local HINTS = {
   bacalhau = 'bacalhau needs the ports 1234 and 1235',
 }
 
--- A restart of the solver stops the provider first. Otherwise it would send its old offer to the new solver.
-local STOP_FIRST = { solver = 'resource-provider' }
-
 --- Ready when it has run for two seconds without a complaint, or an end after which it was started again.
 local function steady(name)
   local calm, pid = 0, nil
@@ -54,20 +53,51 @@ local function steady(name)
   }
 end
 
+--- Starts a program. One that is running is restarted only if it is disconnected, or if its file, arguments or
+--- environment have changed.
+--- @param program table the options of service.start
+local function start(program)
+  local name, version = program.name, programs.version(program[1]) or {}
+  local digest = crypto.sha256(json.encode { { unpack(program) }, program.env, version.hash })
+  local before, status = running.entry(name), health.of_program(name)
+  local is_current = before and before.value.words == digest
+  if is_current and before.run == run_id() then
+    return -- an earlier attempt started it
+  elseif is_current and status == 'running' then
+    return log(name .. ' is already running')
+  elseif status == 'disconnected' then
+    log(('%s %s; restarting it'):format(name, health.cause(name)))
+  end
+  if name == 'solver' then
+    running.stop 'resource-provider' -- it would send its old offer to the new solver
+  end
+  running.start(program, HINTS[name], digest)
+end
+
 local people = accounts.of_env(p.coophive .. '/.env')
 local known = deployment.known()
+local address = step('find the Docker bridge address', function()
+  docker_daemon.check() -- bacalhau runs the jobs in containers
+  return node.bridge_address()
+end)
 step('build coophive', { timeout = '30m' }, function()
   programs.build(p.coophive)
 end)
 if p.redeploy then
-  known = require('redeployment').run(p.coophive, people, known)
+  local kind = step('read the node type', function()
+    return (node.parameters() or { node = 'running' }).node
+  end)
+  run_recipe('boot', {
+    coophive = p.coophive, node = kind, rpc_url = known.rpc_url, chain_id = known.chain_id, redeploy = true,
+  })
+  known = group('after the redeploy', deployment.known)
 end
 step('check service balances', function()
   money.check(known, people)
 end)
 local all = programs.of {
   people = people, controller = known.contracts.CoopHiveController, genesis = known.genesis, ws_url = known.ws_url,
-  chain_id = known.chain_id, solver_url = ('http://%s:8080'):format(node.address_for_containers()), port = 8080,
+  chain_id = known.chain_id, solver_url = ('http://%s:8080'):format(address), port = 8080,
   gpu = p.offer_gpu, folder = programs.FOLDER,
 }
 step('create job directories', function()
@@ -75,7 +105,7 @@ step('create job directories', function()
 end)
 
 if p.restart then
-  running.down { p.restart }
+  each('stop', { p.restart }, { on_replay = 'repeat' }, running.stop)
 end
 local program = (p.coophive .. '/bin/coophive'):gsub('//', '/') -- typed with a slash at its end it is no other
 for _, name in ipairs(programs.NAMES) do
@@ -85,8 +115,11 @@ for _, name in ipairs(programs.NAMES) do
     ready = steady(name)
   end
   local binary = name == 'bacalhau' and 'bacalhau' or program
-  local options = { name = name, env = one.env, ready = ready, restart = 'always', binary, unpack(one.arguments) }
-  running.up(options, HINTS[name], STOP_FIRST[name])
+  step('start ' .. name, { timeout = '5m', on_replay = 'repeat' }, function()
+    start {
+      name = name, env = one.env, port = one.port, ready = ready, restart = 'always', binary, unpack(one.arguments),
+    }
+  end)
 end
 
 local look = "to see each program's last log line, run: runbook run recipes/coophive/status"
@@ -115,10 +148,7 @@ wait_until('wait for the on-chain job creator', {
 end)
 -- The offer and the price may date from before an outage, and a resume does not repeat the starts.
 step('check service health', function()
-  local problem = docker_daemon.problem()
-  if problem then
-    log('warning: jobs will fail until Docker is available and you run this recipe again: ' .. problem.message)
-  end
+  docker_daemon.check()
   for _, name in ipairs(programs.NAMES) do
     local status = health.of_program(name)
     if status == 'disconnected' then

@@ -116,12 +116,14 @@ local function check_solver()
     return hosts.ask(host, port, '/api/v1/resource_offers') ~= ''
   end)
   if not responds then
-    log(('warning: the solver is not responding: %s. Check that it can reach the chain and pay for gas')
-      :format(problem.message))
+    fail {
+      'the solver is not responding: ' .. problem.message, final = true,
+      hint = 'check that it can reach the chain and pay for gas, then run this recipe again',
+    }
   end
 end
 
---- Warns if a program exits again or cannot reach the solver, which may be stopped on purpose.
+--- Fails if a program exits again or cannot reach the solver.
 local function check_programs()
   local units = {}
   for index, one in ipairs(chosen) do
@@ -129,7 +131,7 @@ local function check_programs()
   end
   local is_steady, problem = pcall(hosts.wait_until_steady, units)
   if not is_steady then
-    log('warning: ' .. problem.message)
+    fail { problem.message, hint = 'to see its log, run this recipe with -p action=logs', final = true }
   end
 end
 

@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { freePort } from '../support/ports.mjs';
 import { environment, start } from '../support/processes.mjs';
 import { Project, runbook, top } from '../support/project.mjs';
 
@@ -54,24 +53,6 @@ test('plutus: a branch is published after git failed to add its worktree and lef
   assert.equal(await project.sh('git -C ops worktree list | wc -l'), '1');
 });
 
-test('coophive: a resumed step does not stop the program that it started', async (t) => {
-  const project = new Project(t);
-  cpSync(join(top, 'recipes/coophive/lib'), project.path('lib'), { recursive: true });
-  project.write('r.lua', "recipe {} require('running').up { 'solver', name = 'solver' }");
-  project.write('r_test.lua', `
-    local test = require 'test'
-    test('the program is between two restarts', function()
-      local supervised = false
-      test.run('r.lua', { calls = {
-        ['process.run'] = {},
-        ['service.start'] = function() supervised = true return { log = 'solver.log' } end,
-        ['service.stop'] = function() supervised = false end,
-        ['service.status'] = function() return { running = false, supervised = supervised } end,
-      }, state = function() return { supervised = supervised } end })
-    end)`);
-  await project.exits(0, 'test', '--crash', '--cuts', 'all', 'r_test.lua');
-});
-
 test("the reads of a service's ready function are not conflicts", async (t) => {
   const project = new Project(t);
   project.defer(() => project.runbook('services', 'stop', '@last', 'server'));
@@ -88,21 +69,6 @@ test("the reads of a service's ready function are not conflicts", async (t) => {
   await project.exits(1, 'run', 'r.lua');
   project.write('online', '');
   await project.exits(0, 'resume');
-});
-
-test('coophive: a plan does not warn about the program that it would stop', async (t) => {
-  const project = new Project(t);
-  cpSync(join(top, 'recipes/coophive/lib'), project.path('lib'), { recursive: true });
-  project.defer(() => project.runbook('services', 'stop', '@last', 'chain'));
-  project.write('server.js', "require('http').createServer((_, response) => response.end()).listen(process.argv[2]);");
-  project.write('r.lua', `
-    local p = recipe { params = { version = param.string {} } }
-    local port = ${await freePort()}
-    require('running').up { '${process.execPath}', 'server.js', tostring(port), p.version, name = 'chain', ready = { port = port } }`);
-  await project.exits(0, 'run', 'r.lua', '-p', 'version=1');
-  const plan = await project.exits(0, 'plan', 'r.lua', '-p', 'version=2');
-  assert.match(plan, /stop service chain/);
-  assert.doesNotMatch(plan, /warning:/);
 });
 
 test('teranode: a plan does not warn about the node that it would stop', async (t) => {

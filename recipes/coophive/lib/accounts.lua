@@ -2,73 +2,90 @@
 
 local eth = require 'eth'
 local fs = require 'fs'
-local process = require 'process'
 
 local accounts = {}
 
 accounts.NAMES = { 'admin', 'faucet', 'solver', 'mediator', 'resource_provider', 'job_creator', 'directory' }
 
--- The file is one for shells. This prints the names of what is no key, or is missing.
-local FIND_WRONG = [=[
-. "$FILE"
-for name in $NAMES; do
-  key=${name^^}_PRIVATE_KEY
-  [[ ${!key:-} =~ ^(0x)?[[:xdigit:]]{64}$ ]] || echo "$key"
-done
-]=]
+--- @alias coophive.Accounts table<string, { address: string, key: string }>
 
--- Only its keys and addresses are printed, as JSON.
-local READ = [[
-. "$FILE"
-separator='{'
-for name in $NAMES; do
-  key=${name^^}_PRIVATE_KEY address=${name^^}_ADDRESS
-  printf '%s"%s":{"key":"%s","address":"%s"}' "$separator" "$name" "${!key:-}" "${!address:-}"
-  separator=,
-done
-echo '}'
-]]
+-- The errors for a key that is absent, or too short for a secret.
+local NO_SECRET = { RB1321 = true, RB1320 = true }
 
---- Those of the .env of a checkout.
---- Errors: RB1212: there is no such file (exit 40), or it lacks a key, or a key is not that of the address beside it
+--- Returns an account of an env file, or nil if the file has no valid key for it.
 --- @param file string
---- @return table by name { address, key }
+--- @param name string
+--- @return { address: string, key: string }?
+local function read_account(file, name)
+  local variable = name:upper() .. '_PRIVATE_KEY'
+  local is_read, found = pcall(fs.env, { file, names = { variable }, keep = { [name .. ' key'] = '/' .. variable } })
+  if not is_read and not NO_SECRET[found.code] then
+    error(found, 0)
+  end
+  local is_key, address = pcall(eth.address_of, is_read and found[variable] or '')
+  return is_key and { address = address, key = found[variable] } or nil
+end
+
+--- @param file string
+--- @return coophive.Accounts
+local function read_env(file)
+  if not fs.exists(file) then
+    fail {
+      ('%s does not exist'):format(file), hint = 'runbook run recipes/coophive/install, then run this recipe again',
+      exit = 40, final = true,
+    }
+  end
+  local people, invalid = {}, {}
+  for _, name in ipairs(accounts.NAMES) do
+    local account, variable = read_account(file, name), name:upper() .. '_ADDRESS'
+    local stated = fs.env({ file, names = { variable } })[variable] or ''
+    if not account then
+      invalid[#invalid + 1] = name:upper() .. '_PRIVATE_KEY'
+    elseif stated ~= '' and stated:lower() ~= account.address:lower() then
+      fail {
+        ('in %s, %s_PRIVATE_KEY belongs to %s, but %s is set to a different address')
+          :format(file, name:upper(), account.address, variable),
+        hint = 'correct the key or the address, then runbook resume',
+      }
+    end
+    people[name] = account
+  end
+  if invalid[1] then
+    fail {
+      ('in %s, these keys are missing or are not 64 hex digits: %s'):format(file, table.concat(invalid, ', ')),
+      hint = 'add the keys to the file, then runbook resume',
+    }
+  end
+  return people
+end
+
+--- Reads the accounts from a checkout's .env, in every session.
+--- Errors: RB1212: there is no such file (exit 40), or it lacks a key, or a key does not belong to its address
+--- @param file string
+--- @return coophive.Accounts
 function accounts.of_env(file)
-  return step('read the accounts', function()
-    if not fs.exists(file) then
-      fail {
-        ('%s does not exist'):format(file), hint = 'runbook run recipes/coophive/install, then run this recipe again',
-        exit = 40,
-        final = true,
-      }
+  local is_read, result = unpack(setup(function()
+    return { pcall(read_env, file) } -- an error inside setup would also prevent a cancel
+  end))
+  if not is_read then
+    error(result, 0)
+  end
+  return result
+end
+
+--- Returns the addresses of the named accounts, without duplicates.
+--- @param people coophive.Accounts
+--- @param names string[]
+--- @return string[]
+function accounts.addresses(people, names)
+  local addresses, seen = {}, {}
+  for _, name in ipairs(names) do
+    local address = people[name].address
+    if not seen[address] then
+      addresses[#addresses + 1], seen[address] = address, true
     end
-    local env, keep = { FILE = file, NAMES = table.concat(accounts.NAMES, ' ') }, {}
-    local wrong = process.sh({ FIND_WRONG, env = env, reads = true, quiet = true }).text:gsub('\n', ', ')
-    if wrong ~= '' then
-      fail {
-        ('in %s, these keys are missing or are not 64 hex digits: %s'):format(file, wrong),
-        hint = 'add the keys to the file, then runbook resume',
-      }
-    end
-    for _, name in ipairs(accounts.NAMES) do
-      keep[name .. ' key'] = ('/%s/key'):format(name)
-    end
-    local found = process.sh({ READ, env = env, decode = 'json', keep = keep, reads = true, quiet = true }).value
-    local people = {}
-    for _, name in ipairs(accounts.NAMES) do
-      local one, variable = found[name], name:upper()
-      local address = eth.address_of(one.key)
-      if one.address ~= '' and one.address:lower() ~= address:lower() then
-        fail {
-          ('in %s, %s_PRIVATE_KEY belongs to %s, but %s_ADDRESS is set to a different '
-            .. 'address'):format(file, variable, address, variable),
-          hint = 'correct the key or the address, then runbook resume',
-        }
-      end
-      people[name] = { address = address, key = one.key }
-    end
-    return people
-  end)
+  end
+  return addresses
 end
 
 --- Those of a folder with a file for each, made where they are missing and never written again.

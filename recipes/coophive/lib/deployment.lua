@@ -1,47 +1,17 @@
--- CoopHive's contracts. hardhat-deploy makes them; what it left half done when it was cut off is completed here, since
--- it would make calls again that can be made once.
+-- Deploys CoopHive's contracts with hardhat-deploy, checks them, and records them for the other recipes.
 
 local accounts = require 'accounts'
-local data = require 'data'
 local deploy_scripts = require 'deploy_scripts'
 local eth = require 'eth'
 local fs = require 'fs'
 local hardhat = require 'hardhat'
-local json = require 'json'
 local process = require 'process'
+local sources = require 'sources'
 local state = require 'state'
 
 local deployment = {}
 
 local PREFIX = 'coophive/contracts/'
-local ZERO_ADDRESS = '0x' .. ('0'):rep(40)
-
---- The scripts of hardhat/deploy, in order: each creates its contracts, then makes its calls. If you change the calls
---- in a script, change them here and in WIRING too, and update its digest in deploy_scripts.lua.
-deployment.SCRIPTS = {
-  { id = 'deployToken', contracts = { 'CoopHiveToken' }, calls = {} },
-  { id = 'deployPayments', contracts = { 'CoopHivePayments' }, calls = {
-    'CoopHivePayments.initialize(CoopHiveToken)',
-    'CoopHiveToken.setControllerAddress(CoopHivePayments)',
-  } },
-  { id = 'deployStorage', contracts = { 'CoopHiveStorage' }, calls = { 'CoopHiveStorage.initialize()' } },
-  { id = 'deployUsers', contracts = { 'CoopHiveUsers' }, calls = { 'CoopHiveUsers.initialize()' } },
-  { id = 'deployMediation', contracts = { 'CoopHiveMediationRandom' }, calls = {
-    'CoopHiveMediationRandom.initialize()',
-  } },
-  { id = 'deployJobCreator', contracts = { 'CoopHiveOnChainJobCreator', 'ExampleClient' }, calls = {
-    'CoopHiveOnChainJobCreator.initialize(CoopHiveToken)',
-    'ExampleClient.initialize(CoopHiveOnChainJobCreator)',
-    'CoopHiveOnChainJobCreator.setControllerAddress(solver)',
-  } },
-  { id = 'deployController', contracts = { 'CoopHiveController' }, calls = {
-    'CoopHiveController.initialize(CoopHiveStorage, CoopHiveUsers, CoopHivePayments, CoopHiveMediationRandom, '
-      .. 'CoopHiveOnChainJobCreator)',
-    'CoopHiveStorage.setControllerAddress(CoopHiveController)',
-    'CoopHivePayments.setControllerAddress(CoopHiveController)',
-    'CoopHiveMediationRandom.setControllerAddress(CoopHiveController)',
-  } },
-}
 
 --- What the contracts say of each other when all is done.
 local WIRING = {
@@ -104,132 +74,24 @@ local function lost_contract(chain, contracts)
   end
 end
 
---- By name, for the calls above.
-local function addresses_of(at, contracts)
-  local addresses = { solver = at.solver }
-  for name, one in pairs(contracts) do
-    addresses[name] = one.address
-  end
-  return addresses
-end
-
---- 'Token.setControllerAddress(Payments)' in the words of eth.send.
---- @param addresses table<string, string> by name
-function deployment.in_words(call, addresses)
-  local contract, name, names = call:match '^(%w+)%.(%w+)%((.*)%)$'
-  local args, types = data.array {}, {}
-  for one in names:gmatch '%w+' do
-    args[#args + 1], types[#types + 1] = addresses[one], 'address'
-  end
-  return { ('%s(%s)'):format(name, table.concat(types, ',')), args, to = addresses[contract] }
-end
-
-local function is_made(chain, call, addresses)
-  local words = deployment.in_words(call, addresses)
-  if call:find '%.setControllerAddress' then
-    local found = chain:call { 'getControllerAddress() returns (address)', to = words.to }
-    return found ~= ZERO_ADDRESS -- deployment.check reports a wrong address
-  end
-  local is_open, problem = pcall(chain.call, chain, words) -- it would only be tried
-  if not is_open and not tostring(problem.message):find('already initialized', 1, true) then
-    error(problem, 0)
-  end
-  return not is_open
-end
-
---- hardhat-deploy notes a contract a moment after it has sent it. If it was cut off in between, the newest transaction
---- of the admin has created one that no file tells of, and it would create another. So that is written down here.
-local function note_created(chain, at, known)
-  local nonce = chain:nonce(chain.sender)
-  local address = nonce > 0 and eth.create_address { from = chain.sender, nonce = nonce - 1 }
-  local code = address and chain:code(address) or '0x'
-  for _, script in ipairs(deployment.SCRIPTS) do
-    for _, name in ipairs(script.contracts) do
-      if code ~= '0x' and not known.contracts[name] then -- the first that is missing: no other can have been sent
-        local file = ('%s/artifacts/contracts/%s.sol/%s.json'):format(at.cwd, name, name)
-        local artefact = fs.exists(file) and json.decode(fs.read(file))
-        if artefact and code == artefact.deployedBytecode then
-          log(('%s at %s was created just before hardhat was interrupted'):format(name, address))
-          artefact.address, artefact.args = address, data.array {}
-          fs.write(at.folder .. '/.chainId', tostring(at.chain_id), { parents = true })
-          fs.write(('%s/%s.json'):format(at.folder, name), json.encode(artefact))
-          known.contracts[name] = { address = address }
-        end
-        return
-      end
-    end
-  end
-end
-
---- Makes the calls that hardhat-deploy would not make: those of a script in which it was cut off, since it would begin
---- with one that can be made once, and those of a script that it takes for done. One that it takes for done although a
---- contract is missing is left to it again.
-local function complete(chain, at, known)
-  local done, file = deploy_scripts.finished(at)
-  local addresses = addresses_of(at, known.contracts)
-  for _, script in ipairs(deployment.SCRIPTS) do
-    local may_complete = deploy_scripts.may_complete(at, script.id)
-    local calls = may_complete and script.calls or {}
-    local missing, made = deploy_scripts.missing_contract(script, addresses), 0
-    if missing then
-      if done[script.id] and may_complete then
-        log(('hardhat recorded the script %s as done, but %s is missing: deploying the contract '
-          .. 'now'):format(script.id, missing))
-        done[script.id] = nil
-        fs.write(file, json.encode(done))
-      end
-      return -- those behind it need the contract
-    end
-    for _, call in ipairs(calls) do
-      if is_made(chain, call, addresses) then
-        made = made + 1
-      end
-    end
-    local would_skip_calls = done[script.id] and made < #calls
-    local would_repeat_calls = not done[script.id] and made > 0
-    if would_skip_calls or would_repeat_calls then
-      each('finish ' .. script.id, calls, function(call)
-        if not is_made(chain, call, addresses) then
-          chain:send(deployment.in_words(call, addresses))
-        end
-      end)
-      done[script.id] = math.floor(now())
-      fs.write(file, json.encode(done))
-    end
-  end
-end
-
---- Whether all that hardhat-deploy had sent when it was cut off is on the chain.
-local function is_mined(chain, pending)
-  for _, one in ipairs(pending) do
-    if not chain:receipt(one.hash) then
-      return false
-    end
-  end
-  return true
-end
-
---- Has git ignore what is written here, in this checkout alone.
-local function hide_from_git(at)
-  local file = at.cwd .. '/../.git/info/exclude'
-  local lines = fs.exists(file) and fs.read(file)
+--- Writes the Hardhat configuration for this network, and makes Git ignore it. Call it inside a step.
+--- @param at coophive.Network
+function deployment.configure(at)
+  local exclude = at.cwd .. '/../.git/info/exclude'
+  local lines = fs.exists(exclude) and fs.read(exclude)
   if lines and not lines:find('runbook.config.ts', 1, true) then
-    fs.write(file, lines .. '\nhardhat/runbook.config.ts\nhardhat/deployments/*-before-*\n')
+    fs.write(exclude, lines .. '\nhardhat/runbook.config.ts\nhardhat/deployments/*-before-*\n')
   end
+  fs.write(at.config, CONFIGURATION)
 end
 
---- Deploys the contracts that are missing.
+--- Returns the options of the step that calls deployment.deploy.
 --- @param chain eth.Chain of the admin
---- @param at table of deployment.at
---- @param redeploy? string how to deploy all contracts again, for a hint
---- @return table by name { address, … }
-function deployment.deploy(chain, at, redeploy)
-  step('configure the hardhat network', { on_replay = 'repeat' }, function()
-    hide_from_git(at)
-    fs.write(at.config, CONFIGURATION)
-  end)
-  return step('deploy the contracts', {
-    -- What a cut-off deploy has sent is waited for. What it came to is seen when the body runs again.
+--- @param at coophive.Network
+--- @return table
+function deployment.step_options(chain, at)
+  return {
+    -- Waits for the transactions of an interrupted deploy. The next attempt inspects their results.
     probe = function()
       local open = chain:nonce(chain.sender, 'pending') - chain:nonce(chain.sender)
       if open > #noted(at).pending then
@@ -237,54 +99,94 @@ function deployment.deploy(chain, at, redeploy)
       end
       return outcome.not_done()
     end,
-    -- hardhat.deploy sends a call again that was lost, and hardhat then stumbles over it: the second attempt sees it.
+    -- hardhat.deploy resends a lost call, and the script fails when it repeats that call. A retry completes it.
     retry = { attempts = 2, on = { 'RB1059' } },
     on_replay = 'repeat',
-  }, function()
-    local known = noted(at)
-    if #known.pending == 0 then
-      note_created(chain, at, known)
-    end
-    if is_mined(chain, known.pending) then
-      complete(chain, at, known)
-    end
-    local is_deployed, result = pcall(hardhat.deploy, {
-      network = at.network, cwd = at.cwd, config = at.config, env = at.env, url = at.url, chain_id = at.chain_id,
-      sender = chain.sender, expect = { 'CoopHiveToken', 'CoopHiveController' },
-      idempotent = true, -- complete() keeps the scripts from repeating their calls
-    })
-    if is_deployed then
-      return result.contracts
-    elseif result.code == 'RB1059' then
-      local script = deploy_scripts.unfinished(at, deployment.SCRIPTS)
-      if script and deploy_scripts.missing_contract(script, known.contracts)
-        and not deploy_scripts.missing_contract(script, noted(at).contracts) then -- its calls began in this attempt
-        deploy_scripts.record_failure(at, script.id, result)
-      end
-      if not (script and deploy_scripts.may_complete(at, script.id)) then
-        deploy_scripts.reject(result, redeploy) -- a retry would repeat its calls
-      end
-    end
-    error(result, 0)
-  end)
+  }
 end
 
---- Puts the folder aside that tells of a chain that is no more: hardhat-deploy would believe it, and do nothing.
-function deployment.put_old_aside(chain, at)
-  local lost = step('check the deployment records', function()
-    local name, address = lost_contract(chain, noted(at).contracts)
-    return name and ('%s at %s'):format(name, address)
-  end)
-  if lost then
-    step('archive stale deployment records', function()
-      local aside = ('%s-before-%s'):format(at.folder, eth.connect({ url = at.url }).genesis:sub(3, 10))
-      process.sh {
-        '[ ! -e "$FROM" ] || mv -T --backup=numbered "$FROM" "$TO"', env = { FROM = at.folder, TO = aside },
-        idempotent = true,
-      }
-      log(("the chain was reset: it has no %s. Moved hardhat's old deployment records to %s"):format(lost, aside))
-    end)
+--- Runs the deploy scripts that have not finished. Call it inside a step with deployment.step_options.
+--- Errors: RB1212, exit 12: a script has changed since it finished
+--- @param chain eth.Chain of the admin
+--- @param at coophive.Network
+--- @param hint string what to do about a change
+--- @return table<string, { address: string }> the contracts by name
+function deployment.deploy(chain, at, hint)
+  deploy_scripts.reject_changes(at, hint)
+  local known = noted(at)
+  deploy_scripts.recover(chain, at, known)
+  local is_deployed, result = pcall(hardhat.deploy, {
+    network = at.network, cwd = at.cwd, config = at.config, env = at.env, url = at.url, chain_id = at.chain_id,
+    sender = chain.sender, expect = { 'CoopHiveToken', 'CoopHiveController' },
+    idempotent = true, -- deploy_scripts.recover keeps the scripts from repeating their calls
+  })
+  if is_deployed then
+    return result.contracts
+  elseif result.code == 'RB1059' then
+    local script = deploy_scripts.unfinished(at)
+    if script and deploy_scripts.missing_contract(script, known.contracts)
+      and not deploy_scripts.missing_contract(script, noted(at).contracts) then -- its calls began in this attempt
+      deploy_scripts.record_failure(at, script.id, result)
+    end
+    if not (script and deploy_scripts.may_complete(at, script.id)) then
+      deploy_scripts.reject(result, at.network == 'geth' and hint or nil) -- a retry would repeat its calls
+    end
   end
+  error(result, 0)
+end
+
+--- Returns the address of a CoopHiveToken that the admin has created. The admin's last transaction does not count,
+--- because deploy_scripts.recover adopts its contract.
+local function find_token(chain, at)
+  for nonce = 0, chain:nonce(chain.sender) - 2 do
+    local address = eth.create_address { from = chain.sender, nonce = nonce }
+    local code = chain:code(address)
+    if code ~= '0x' and sources.is_code_of(at, 'CoopHiveToken', code) then
+      return address
+    end
+  end
+end
+
+--- Whether the chain has all contracts in Hardhat's records. Call it inside a step, after compiling.
+--- Errors: RB1212, exit 12: the chain has contracts without records, or another admin has deployed them
+--- @param chain eth.Chain of the admin
+--- @param at coophive.Network
+--- @param hint string how to deploy all contracts again
+--- @return boolean
+function deployment.records_match(chain, at, hint)
+  local contracts = noted(at).contracts
+  local lost, address = lost_contract(chain, contracts)
+  local token = not lost and contracts.CoopHiveToken
+  local unrecorded = not token and find_token(chain, at)
+  if unrecorded then
+    fail {
+      ('the chain already has CoopHiveToken at %s, but %s has no record of it'):format(unrecorded, at.folder),
+      hint = 'restore that directory from the checkout that deployed the contracts, or, ' .. hint,
+      exit = 12, final = true,
+    }
+  end
+  local receipt = token and token.transaction_hash and chain:receipt(token.transaction_hash)
+  if receipt and receipt.from ~= chain.sender then
+    fail {
+      ('the contracts were deployed by %s, but the admin is now %s'):format(receipt.from, chain.sender),
+      hint = "restore the admin's key, or, " .. hint, exit = 12, final = true,
+    }
+  end
+  if lost then
+    log(('the chain was reset: it has no %s at %s'):format(lost, address))
+  end
+  return lost == nil
+end
+
+--- Moves Hardhat's records to a backup directory. Call it inside a step.
+--- @param at coophive.Network
+--- @param is_redeploy boolean false if they belong to an earlier chain
+function deployment.archive(at, is_redeploy)
+  local suffix = is_redeploy and 'redeploy' or eth.connect({ url = at.url }).genesis:sub(3, 10)
+  process.sh {
+    '[ ! -e "$FROM" ] || mv -v -T --backup=numbered "$FROM" "$TO"',
+    env = { FROM = at.folder, TO = ('%s-before-%s'):format(at.folder, suffix) }, idempotent = true,
+  }
 end
 
 --- Remembers the contracts for the next run and for other recipes, for the body of a step.
@@ -345,7 +247,7 @@ end
 --- Errors: RB1212 naming all that is not as it should be
 --- @param hint string what helps
 function deployment.check(chain, at, contracts, hint)
-  local addresses, wrong = addresses_of(at, contracts), {}
+  local addresses, wrong = deploy_scripts.addresses(at, contracts), {}
   for _, line in ipairs(WIRING) do
     local contract, getter, wanted = line:match '^(%w+)%.(%w+) = (%w+)$'
     local found = chain:call { getter .. '() returns (address)', to = addresses[contract] }
@@ -356,8 +258,8 @@ function deployment.check(chain, at, contracts, hint)
   end
   if #wrong > 0 then
     fail {
-      table.concat(wrong, '; '), hint = 'the contracts were changed after deployment; ' .. hint, exit = 12,
-      final = true,
+      table.concat(wrong, '; '), hint = 'the contracts or the accounts have changed since the deployment; ' .. hint,
+      exit = 12, final = true,
     }
   end
 end

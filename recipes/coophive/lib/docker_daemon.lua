@@ -15,11 +15,16 @@ function docker_daemon.problem()
 end
 
 --- Fails unless the daemon responds. Call it inside a step.
-function docker_daemon.check()
+--- @param key? string the state key that records the container or volume for which Docker is needed
+function docker_daemon.check(key)
   local problem = docker_daemon.problem()
-  if problem then
-    error(problem, 0)
+  if not problem then
+    return
+  elseif key then
+    problem.hint = 'make Docker available, then runbook resume. If Docker was uninstalled, first run: runbook state '
+      .. 'remove ' .. key
   end
+  error(problem, 0)
 end
 
 return docker_daemon

@@ -1,5 +1,4 @@
--- Finds faucets that still run on an earlier saas_host, and so share a key with the new one. It stops none.
--- Call these functions inside a step.
+-- Prevents a second faucet with the same key, because the two would use the same nonces.
 
 local fs = require 'fs'
 local loopback = require 'loopback'
@@ -12,55 +11,53 @@ local HOSTS = 'coophive/faucets'
 local PORT = 8085
 local STOP = 'docker compose --project-name coopsaas stop'
 
---- Records a host before the faucet is deployed there.
---- @param host ssh.Host
+--- Fails if a faucet runs on an earlier host. Call it inside a step.
+--- @param host? ssh.Host
 --- @param p table parameters keys, app_folder
---- @return string? warning if these keys were used for a deployment on a host that was not recorded
-function faucets.remember(host, p)
-  local known = state.get(HOSTS) or {}
-  local has_moved = not next(known) and fs.exists(p.keys .. '/postgres.password')
-    and host:run({ 'test', '-r', p.app_folder .. '/saas/.env', reads = true, check = false }).code ~= 0
-  known[host.name] = true
-  state.put(HOSTS, known)
-  if has_moved then
-    return ('an earlier run may have started the faucet with the same key on a host other than %s. To stop that faucet '
-      .. 'and its web application, run there: %s'):format(host.name, STOP)
-  end
-end
-
---- Returns a warning, or nil if no faucet runs on the host.
-local function check_host(name, current)
-  local has_responded, result = pcall(loopback.get, ssh.host(name), PORT, '/api/info')
-  if not has_responded then
-    local problem = result --[[@as { message: string }]]
-    return ('cannot check whether the previous faucet still runs on %s (%s). To stop it, run there: %s. If that host '
-      .. 'is gone, run: runbook state remove %s'):format(name, problem.message, STOP, HOSTS)
-  elseif result:find('"account"', 1, true) then
-    return ('the previous faucet still runs on %s, with the same key. Unless %s is the same machine, stop that faucet '
-      .. 'and its web application by running on %s: %s'):format(name, current, name, STOP)
-  end
-end
-
---- Warns about faucets on the hosts of earlier runs, and forgets the hosts without one.
---- @param current? string the saas_host parameter
-function faucets.check_previous(current)
-  local known = state.get(HOSTS) or {}
-  if not current then
-    for name in pairs(known) do
+--- @return string[] the reasons why an earlier faucet cannot be ruled out
+local function find_previous(host, p)
+  local known, doubts = state.get(HOSTS) or {}, {}
+  for name in pairs(known) do
+    if not host then
       log(('saas_host is not set, so the web application and the faucet on %s are neither updated nor stopped')
         :format(name))
+    elseif name ~= host.name then
+      local responds, result = pcall(loopback.get, ssh.host(name), PORT, '/api/info')
+      if not responds then
+        doubts[#doubts + 1] = ('cannot check %s: %s'):format(name, (result --[[@as Error]]).message)
+      elseif result:find('"account"', 1, true) then
+        fail {
+          ('the previous faucet still runs on %s, with the same key'):format(name),
+          hint = ('on %s, run: %s; then runbook resume'):format(name, STOP), exit = 12,
+        }
+      end
     end
-    return
   end
-  local remaining = { [current] = true }
-  for name in pairs(known) do
-    local warning = name ~= current and check_host(name, current)
-    if warning then
-      remaining[name] = true
-      log('warning: ' .. warning)
-    end
+  if host and not next(known) and fs.exists(p.keys .. '/postgres.password')
+    and host:run({ 'test', '-r', p.app_folder .. '/saas/.env', reads = true, check = false }).code ~= 0 then
+    doubts[1] = ('these keys were used for a faucet before, but not on %s'):format(host.name)
   end
-  state.put(HOSTS, remaining)
+  return doubts
+end
+
+--- Checks that no faucet runs on an earlier saas_host, or asks if that is unknown. Records the new host.
+--- @param host? ssh.Host the saas_host, if it is set
+--- @param p table parameters keys, app_folder
+function faucets.check_previous(host, p)
+  local doubts = step('check previous faucets', function()
+    return find_previous(host, p)
+  end)
+  if doubts[1] then
+    gate('confirm that the previous faucet is stopped', {
+      text = ('Approve only if no other faucet runs with this key. To stop one, run `%s` on its host.'):format(STOP),
+      show = { reasons = doubts },
+    })
+  end
+  if host then
+    step('record the faucet host', function()
+      state.put(HOSTS, { [host.name] = true })
+    end)
+  end
 end
 
 return faucets

@@ -7,8 +7,8 @@ local docker_daemon = require 'docker_daemon'
 local http = require 'http'
 local process = require 'process'
 local programs = require 'programs'
+local running = require 'running'
 local service = require 'service'
-local state = require 'state'
 local systemd = require 'systemd'
 
 local health = {}
@@ -49,12 +49,11 @@ local function lacks_docker(host)
   return not engines:find '"Docker"'
 end
 
---- Returns the state of a program that running.up has started on this machine.
+--- Returns the state of a program that running.start has started on this machine.
 --- @param name string
 --- @return 'running'|'disconnected'|'exited'
 function health.of_program(name)
-  local key = 'coophive/running/' .. name
-  local entry = state.list(key)[key]
+  local entry = running.entry(name)
   if not entry or not entry.value.log then
     return 'exited'
   end

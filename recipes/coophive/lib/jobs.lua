@@ -217,20 +217,22 @@ function jobs.run(p, people, known)
   end)
 end
 
---- Rejects a message that an on-chain job would lose, and warns about the parameters that it ignores.
-local function check_on_chain_inputs(p)
-  if text_of(p.inputs.Message):find '=' then
-    fail {
-      'the job creator drops a message that contains "="', hint = 'remove the "=", or run the job without on_chain',
-      exit = 2, final = true,
-    }
+--- Rejects the parameters that an on-chain job would lose.
+--- @param p table parameters module, inputs
+function jobs.check_on_chain_inputs(p)
+  local function reject(message, remedy)
+    fail { message, hint = remedy .. ', or run the job without on_chain', exit = 2, final = true }
   end
   if p.module ~= 'cowsay:v0.0.1' then
-    log(('warning: %s is ignored: the contract ExampleClient chooses the version'):format(p.module))
+    reject('the contract ExampleClient chooses the module of an on-chain job', 'omit the module parameter')
+  elseif p.inputs.Message == nil then
+    reject('an on-chain job needs the input Message', [[pass -p 'inputs={"Message":"moo"}']])
+  elseif text_of(p.inputs.Message):find '=' then
+    reject('the job creator drops a message that contains "="', 'remove the "="')
   end
   for name in pairs(p.inputs) do
     if name ~= 'Message' then
-      log(('warning: the input %s is ignored: an on-chain job receives only Message'):format(name))
+      reject('an on-chain job receives only the input Message', 'remove the input ' .. name)
     end
   end
 end
@@ -242,7 +244,6 @@ function jobs.run_on_chain(p, people, known)
   local contracts = known.contracts
   local chain = eth.chain { url = known.rpc_url, key = people.job_creator.key, chain_id = known.chain_id }
   local ordered = step('submit the job on chain', { on_replay = 'repeat' }, function()
-    check_on_chain_inputs(p)
     check_contracts(known)
     check_connections()
     local deposit = chain:call { 'getRequiredDeposit() returns (uint256)', to = contracts.CoopHiveOnChainJobCreator }

@@ -21,54 +21,53 @@ local function find_funding_account(chain, people)
   end
 end
 
---- Gives the admin what the others lack, and something for gas, from the unlocked account that each node of development
---- has. Where the admin has it, nothing is sent.
-function money.give_to_admin(chain, people, names, amount)
-  return step('fund the admin', { on_replay = 'repeat' }, function()
-    local needed = eth.ether(1)
-    for _, name in ipairs(names) do
-      local balance = chain:balance(people[name].address)
-      if balance * 2 < amount then
-        needed = needed + amount - balance
-      end
+--- Returns the amount that chain:top_up would send to the accounts. Call it inside a step.
+--- @param chain eth.Chain
+--- @param addresses string[]
+--- @param target bigint
+--- @return bigint
+function money.missing_ether(chain, addresses, target)
+  local missing = bigint(0)
+  for _, address in ipairs(addresses) do
+    local balance = chain:balance(address)
+    if balance * 2 < target then
+      missing = missing + target - balance
     end
-    if chain:balance(people.admin.address) < needed then
-      local rich = find_funding_account(chain, people)
-      if not rich then
-        fail {
-          ('the admin %s needs %s ether, and the node has no unlocked account that could send the funds'):format(
-            people.admin.address, needed:format 'ether'),
-          hint = 'send that amount to the admin, then runbook resume',
-        }
-      end
-      eth.top_up {
-        to = people.admin.address, target = needed + eth.ether(9), below = needed, account = rich,
-        url = chain.options.url, chain_id = chain.options.chain_id,
-      }
-    end
-  end)
+  end
+  return missing
 end
 
---- Fills up each account that has less than half, from the chain's sender.
---- @param names string[] of accounts
-function money.give_ether(chain, people, names, amount)
-  return each('fund accounts', names, { jobs = 6 }, function(name)
-    return chain:top_up { to = people[name].address, target = amount }.sent
-  end)
+--- Tops up the admin from the unlocked account of a development node. Call it inside a step.
+--- @param chain eth.Chain
+--- @param people coophive.Accounts
+--- @param required bigint
+function money.fund_admin(chain, people, required)
+  local admin = people.admin.address
+  if chain:balance(admin) >= required then
+    return
+  end
+  local funder = find_funding_account(chain, people) or fail {
+    ('the admin %s needs %s ether, and the node has no unlocked account that could send the funds')
+      :format(admin, required:format 'ether'),
+    hint = 'send that amount to the admin, then runbook resume',
+  }
+  eth.top_up {
+    to = admin, target = required + eth.ether(9), below = required, account = funder, url = chain.options.url,
+    chain_id = chain.options.chain_id,
+  }
 end
 
---- The same with CoopHive's token.
---- @param token string its address
-function money.give_tokens(chain, token, people, names, amount)
+--- Tops up an account that has less than half of the target, like chain:top_up. Call it inside a step.
+--- @param chain eth.Chain
+--- @param token string the token's address
+--- @param address string
+--- @param target bigint
+function money.top_up_tokens(chain, token, address, target)
   local coin = chain:contract(TOKEN, token)
-  return each('transfer tokens', names, { jobs = 6, on_replay = 'repeat' }, function(name)
-    local balance = coin:balanceOf(people[name].address)
-    local is_poor = balance * 2 < amount
-    if is_poor then
-      coin.send:transfer(people[name].address, amount - balance)
-    end
-    return is_poor
-  end)
+  local balance = coin:balanceOf(address)
+  if balance * 2 < target then
+    coin.send:transfer(address, target - balance)
+  end
 end
 
 --- Waits until somebody has given each account what it needs, and says whenever it changes which of them lack how much.
@@ -134,20 +133,18 @@ function money.check(known, people)
   end
 end
 
---- What each account has, as a table for people.
+--- Returns a table of each account's balances. Call it inside a step.
 --- @param known table of deployment.known
+--- @param people coophive.Accounts
 --- @return string
-function money.show(known, people)
-  return step('read balances', function()
-    local lines = {}
-    for _, name in ipairs(accounts.NAMES) do
-      local address = people[name].address
-      local ether, tokens = holdings(known, address)
-      lines[#lines + 1] = ('\n%-18s %s %22s ether %12s tokens'):format(name, address, ether:format 'ether',
-        tokens:format(18))
-    end
-    return table.concat(lines)
-  end)
+function money.describe(known, people)
+  local lines = {}
+  for index, name in ipairs(accounts.NAMES) do
+    local address = people[name].address
+    local ether, tokens = holdings(known, address)
+    lines[index] = ('\n%-18s %s %22s ether %12s tokens'):format(name, address, ether:format 'ether', tokens:format(18))
+  end
+  return table.concat(lines)
 end
 
 return money

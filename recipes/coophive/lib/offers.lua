@@ -16,7 +16,7 @@ function offers.exist(options)
   for _, offer in ipairs(active) do
     local details = offer.job_offer -- CoopHive's misnomer, which a checkout may have corrected
     if not details then
-      log "warning: the solver's offer has an unknown format, and was not compared with offer_gpu"
+      log "the solver's offer has an unknown format, and was not compared with offer_gpu"
       return true
     elseif (details.spec.gpu > 0) == options.gpu then
       return true

@@ -37,9 +37,8 @@ end
 --- @param program string a path, or a name on PATH
 function programs.has_bacalhau(program)
   local said = process.run { 'sh', '-c', '"$0" version --client', program, reads = true, check = false }
-  if said.stdout:find('v0.0.0-xxxxxxx', 1, true) then -- the build script of CoopHive's fork sets no version
-    log "warning: this bacalhau reports no version. It must be 1.0.3, or CoopHive's fork of that version"
-  elseif said.code ~= 127 and not said.stdout:find('v1.0.3', 1, true) then
+  local is_fork = said.stdout:find('v0.0.0-xxxxxxx', 1, true) -- the build script of CoopHive's fork sets no version
+  if said.code ~= 127 and not is_fork and not said.stdout:find('v1.0.3', 1, true) then
     fail {
       'CoopHive needs bacalhau 1.0.3, but the installed one reports: '
         .. (said.text ~= '' and said.text or said.stderr),
@@ -50,8 +49,8 @@ function programs.has_bacalhau(program)
 end
 
 --- @param p table people, controller, genesis, ws_url, chain_id, solver_url, port (of the solver), gpu, folder
---- @return table by name { arguments, env, ready }: ready as service.start has it, or 'steady' where a program does not
----   say that it works, but ends or complains at once where it does not
+--- @return table by name { arguments, env, port, ready }: `ready` is the option of service.start, or 'steady' for a
+---   program that does not report that it is ready
 function programs.of(p)
   local function told(account, more)
     local env = {
@@ -79,6 +78,7 @@ function programs.of(p)
         SERVER_PORT = tostring(p.port),
         SERVER_URL = p.solver_url,
       }),
+      port = p.port,
       ready = { http = ('http://127.0.0.1:%d/api/v1/deals'):format(p.port), timeout = '1m' },
     },
     mediator = { arguments = { 'mediator' }, env = told 'mediator', ready = 'steady' },
@@ -91,7 +91,8 @@ function programs.of(p)
         '--job-selection-accept-networked',
       },
       env = { BACALHAU_SERVE_IPFS_PATH = p.folder .. '/ipfs' },
-      ready = { port = 1234, timeout = '1m' },
+      port = 1234,
+      ready = { port = true, timeout = '1m' },
     },
     ['resource-provider'] = {
       arguments = { 'resource-provider' },

@@ -64,17 +64,25 @@ local function has_changed(at, name)
   return source ~= nil and source:find '^contracts/' ~= nil
 end
 
---- Compiles the contracts.
+--- Compiles the contracts. Call it inside a step.
 --- @param at coophive.Network
 function sources.compile(at)
-  step('compile the contracts', function()
-    local env = {}
-    for name, value in pairs(at.env) do
-      env[name] = value
-    end
-    env.NETWORK = 'hardhat' -- the default network must be one that hardhat.config defines
-    hardhat.compile { cwd = at.cwd, env = env }
-  end)
+  local env = {}
+  for name, value in pairs(at.env) do
+    env[name] = value
+  end
+  env.NETWORK = 'hardhat' -- the default network must be one that hardhat.config defines
+  hardhat.compile { cwd = at.cwd, env = env }
+end
+
+--- Whether this is the runtime code of the checkout's contract. Call it inside a step.
+--- @param at coophive.Network
+--- @param name string
+--- @param code string
+--- @return boolean
+function sources.is_code_of(at, name, code)
+  local file = ('%s/artifacts/contracts/%s.sol/%s.json'):format(at.cwd, name, name)
+  return fs.exists(file) and is_same_code(json.decode(fs.read(file)).deployedBytecode, code)
 end
 
 --- Describes the deployed contracts that differ from the compiled ones. Call it inside a step.

@@ -18,9 +18,11 @@ local NOT_THE_SERVER = { RB0701 = true, RB0704 = true, RB0706 = true, RB0712 = t
 
 --- Stops what this project has started, including the client of an unfinished job.
 function teardown.stop()
-  local names = { node.NAME, 'faucet', unpack(programs.NAMES) }
-  table.insert(names, 'job')
-  running.down(names)
+  local names = { 'faucet', node.NAME }
+  for _, name in ipairs(programs.NAMES) do
+    table.insert(names, 1, name)
+  end
+  each('stop', { 'job', unpack(names) }, { on_replay = 'repeat' }, running.stop)
 end
 
 local function is_chain(url)
@@ -54,7 +56,7 @@ end
 --- @param rpc_url? string the chain to check if this project has not booted one
 --- @return { [1]: string, hint: string, exit: integer, final: boolean }? the argument of `fail`
 function teardown.failure(rpc_url)
-  local booted, deployed = state.get 'coophive/node' or {}, state.get 'coophive/contracts/geth' or {}
+  local booted, deployed = node.parameters() or {}, state.get 'coophive/contracts/geth' or {}
   local found = {}
   if booted.node == 'running' then
     log 'the chain is left as it is, because it was booted with node=running'

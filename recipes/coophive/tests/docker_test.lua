@@ -37,15 +37,12 @@ test('the faucet gives from an account of its own, on the chain as containers re
   test.equal({ env.PRIVATE_KEY, env.WEB3_PROVIDER }, { '[secret faucet key]', 'http://172.17.0.1:8545' })
 end)
 
-test('the faucet warns only if it cannot pay out', function()
+test('a faucet that cannot pay out is not started', function()
   local run, docker = booted()
-  local function log_with(calls)
-    run = test.run('../faucet.lua', { after = run, params = { coophive = 'coophive' }, calls = calls })
-    test.equal(run.status, 'ok')
-    return table.concat(run.log, '\n')
-  end
-  test.equal(log_with { docker }, '')
-  assert(log_with({ docker, ['eth.balance'] = bigint '100 ether' }):find 'too low for a payout')
+  run = test.run('../faucet.lua', {
+    after = run, params = { coophive = 'coophive' }, calls = { docker, ['eth.balance'] = bigint '100 ether' },
+  })
+  test.equal({ run.error.message, docker.state() }, { "the faucet's balance is too low for a payout", {} })
 end)
 
 test('the web application is told where chain and solver are, and stops without them', function()

@@ -8,7 +8,6 @@ local test = require 'test'
 local function machine()
   return {
     docker = {}, git = {}, hardhat = {},
-    ['process.sh'] = test.real,
     ['process.run'] = function(call)
       local words = table.concat(call.argv, ' ')
       if words:find 'nvidia' then

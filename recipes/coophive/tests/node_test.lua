@@ -1,4 +1,4 @@
--- Which node runs the local chain: machines without Docker, and parameters that change on resume.
+-- Which node runs the local chain, also on machines without Docker.
 local test = require 'test'
 local coophive = require 'for_tests'
 
@@ -17,7 +17,10 @@ local function docker(is_up)
   end
   fake.containers = containers
   fake.calls = {
-    ['docker.command'] = when_up(function()
+    ['docker.command'] = when_up(function(call)
+      if (call.list or call.argv)[1] == 'ps' then
+        return { text = next(containers) or '' }
+      end
       return { text = '172.17.0.1 172.17.0.0/16' }
     end),
     ['docker.up'] = when_up(function(call)
@@ -33,10 +36,10 @@ local function docker(is_up)
 end
 
 --- Returns the options of a boot with this node, and the fake supervisor.
-local function boot_with(node, daemon, cut)
-  local options, supervisor = coophive.boot(coophive.chain(), cut), coophive.supervisor()
+local function boot_with(node, daemon)
+  local options, supervisor = coophive.boot(coophive.chain()), coophive.supervisor()
   options.params.node = node
-  options.calls['service.status'], options.calls['process.run'] = nil, {}
+  options.calls['process.run'] = {}
   options.calls[2], options.calls[3] = supervisor, daemon.calls
   local respond = options.calls['jsonrpc.call']
   options.calls['jsonrpc.call'] = function(call)
@@ -46,23 +49,36 @@ local function boot_with(node, daemon, cut)
   return options, supervisor
 end
 
-test('a boot without Docker continues with anvil, and stop and clean need no Docker', function()
+test('after a boot without Docker, anvil runs, and stop and clean need no Docker', function()
   local options, supervisor = boot_with('docker', docker(false))
   local run = test.run('../boot.lua', options)
   assert(run.error.hint:find('runbook resume -p node=anvil', 1, true), run.error.hint)
-  run = run:resume { params = { node = 'anvil' } }
+  run = test.run('../boot.lua', { after = run:cancel(), params = { coophive = 'coophive', node = 'anvil' } })
   test.equal({ run.status, supervisor.state().order }, { 'ok', { 'chain' } })
   test.equal(test.run('../stop.lua', { after = run }).status, 'ok')
   local clean = test.run('../clean.lua', { after = run, params = CHECKOUT, answers = APPROVED })
   test.equal({ clean.status, supervisor.state().runs }, { 'ok', {} })
-  test.equal(table.concat(clean.log):find 'warning', nil)
 end)
 
-test('a boot without Docker leaves a running anvil chain alone', function()
-  local options, supervisor = boot_with('anvil', docker(false))
-  local run = test.run('../boot.lua', options)
-  local again = test.run('../boot.lua', { after = run, params = CHECKOUT })
-  test.equal({ again.error.path, supervisor.state().runs }, { 'start the chain', { chain = {} } })
+test('boot does not replace a running chain with another node', function()
+  for first, second in pairs { anvil = 'docker', docker = 'anvil', geth = 'anvil' } do
+    local daemon = docker(true)
+    local options, supervisor = boot_with(first, daemon)
+    local run = test.run('../boot.lua', options)
+    options.params.node = second
+    local again = test.run('../boot.lua', { after = run, params = options.params })
+    test.equal({ again.exit, again.error.message }, { 12, 'the chain is already running with node=' .. first })
+    test.equal(supervisor.state().runs.chain ~= nil, first ~= 'docker')
+    test.equal(daemon.containers['coophive-geth'] ~= nil, first == 'docker')
+  end
+end)
+
+test('an undo stops the container only if that run has started it', function()
+  local daemon = docker(true)
+  local run = test.run('../boot.lua', (boot_with('docker', daemon)))
+  test.run('../boot.lua', { after = run, params = CHECKOUT }):undo()
+  assert(daemon.containers['coophive-geth'])
+  test.equal({ run:undo().status, daemon.containers }, { 'undone', {} })
 end)
 
 test('a boot that is resumed after Docker was started publishes the chain on the bridge', function()
@@ -84,21 +100,6 @@ test('a container that Docker has started is not forgotten while Docker is down'
   test.equal({ stop:resume().status, daemon.containers }, { 'ok', {} })
 end)
 
-test('node cannot change after the chain has started', function()
-  local daemon = docker(true)
-  local cut = { after = 3 }
-  local options, supervisor = boot_with('anvil', daemon, cut)
-  local run = test.run('../boot.lua', options)
-  for _, node in ipairs { 'docker', 'geth', 'running' } do
-    run = run:resume { params = { node = node } }
-    test.equal({ run.status, run.exit }, { 'failed', 2 })
-    assert(run.error.hint:find('runbook resume -p node=anvil', 1, true), run.error.hint)
-  end
-  test.equal({ supervisor.state().runs, daemon.containers }, { { chain = {} }, {} })
-  cut.after = nil
-  test.equal(run:resume({ params = { node = 'anvil' } }).status, 'ok')
-end)
-
 test('a wrong chain_id can be corrected on resume', function()
   local options = coophive.boot(coophive.chain())
   options.params.chain_id = 5
@@ -111,14 +112,6 @@ test('a hint to boot again names the node of the last boot', function()
   local run = test.run('../boot.lua', (boot_with('anvil', docker(false))))
   local balances = test.run('../balances.lua', { after = run, params = CHECKOUT, calls = { ['eth.code'] = '0x' } })
   assert(balances.error.hint:find '^runbook run recipes/coophive/boot .*%-p node=anvil', balances.error.hint)
-end)
-
-test("boot fails if another program uses the chain's port", function()
-  local options = boot_with('anvil', docker(false))
-  options.calls['http.get'] = { status = 400 }
-  local run = test.run('../boot.lua', options)
-  test.equal(run.status, 'failed')
-  assert(run.error.message:find 'chain needs port 8545')
 end)
 
 test('stop checks the URL of the last boot', function()

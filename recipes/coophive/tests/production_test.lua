@@ -360,18 +360,16 @@ test('spaces, percent signs and backslashes in paths are escaped for systemd', f
   test.equal(variables(machines, [[vm1:/app/100%n\$x/solver.env]]).HOME, [["/app/100%n\\\$x"]])
 end)
 
-test('a job creator or solver that is active but does not work causes a warning', function()
+test('a job creator or solver that is active but does not work fails the run', function()
   local chain, machines = coophive.chain(), hosts()
   fund(chain)
   local given = options(chain, machines)
   given.calls['systemd.unit'] = nil -- the job creator sets no price
   local run = test.run('../production.lua', given)
-  test.equal(run.status, 'ok')
-  assert(table.concat(run.log):find 'warning: jobs that are ordered on the chain may not run')
+  test.equal({ run.status, run.error.path }, { 'failed', 'wait for the job price' })
   local function closed_port(call)
     return call.list[1] == 'bash' and { stdout = '' } or machines['ssh.run'](call)
   end
   run = test.run('../units.lua', { after = run, params = { action = 'start' }, calls = { ['ssh.run'] = closed_port } })
-  test.equal(run.status, 'ok')
-  assert(table.concat(run.log):find 'warning: the solver is not responding')
+  test.equal({ run.exit, run.error.message:match '^[^:]+' }, { 1, 'the solver is not responding' })
 end)

@@ -3,7 +3,7 @@ local coophive = require 'for_tests'
 local production = require 'production_for_tests'
 local test = require 'test'
 
---- Returns a function that runs `production` and returns its log, the first run's options, and the hosts.
+--- Returns a function that runs `production` and returns the run, the first run's options, and the hosts.
 --- @param faucets? table<string, table> each host's response to a request for the faucet
 local function site(faucets)
   local chain, machines, run = coophive.chain(), coophive.hosts(), nil
@@ -23,8 +23,7 @@ local function site(faucets)
   local function deploy(params)
     options.params.certificate, options.params.saas_host = params.certificate, params.saas_host
     run = test.run('../production.lua', run and { after = run, params = options.params } or options)
-    assert(run.status == 'ok', run.error and run.error.message)
-    return table.concat(run.log, '\n')
+    return run
   end
   return deploy, options, machines.state()
 end
@@ -36,30 +35,36 @@ test('without the certificate, the solver stays on loopback until the setting is
   local file = 'vm1:/app/coophive/solver.env'
   deploy { certificate = '/etc/a.pem' }
   local settings, starts = hosts.files[file], #hosts.started
-  deploy {}
+  test.equal(deploy({}).status, 'ok')
   test.equal({ hosts.files[file], #hosts.started }, { settings, starts })
   hosts.files[file] = settings:gsub('SERVER_HOST=%S+', '')
-  deploy {}
+  test.equal(deploy({}).status, 'ok')
   test.equal({ #hosts.started, hosts.files[file]:match 'SERVER_HOST' }, { starts + 1 })
 end)
 
-test('the faucet of an earlier saas_host is reported until it has stopped', function()
+local APPROVED = { ['confirm that the previous faucet is stopped'] = true }
+
+test('no second faucet is started while that of an earlier saas_host may run', function()
   local faucets = { vm3 = RUNNING, vm4 = RUNNING }
-  local deploy = site(faucets)
-  assert(not deploy({ saas_host = 'vm3' }):find 'coopsaas stop')
-  assert(deploy({}):find 'on vm3 are neither updated nor stopped')
-  assert(deploy({ saas_host = 'vm4' }):find 'warning: the previous faucet still runs on vm3')
+  local deploy, _, hosts = site(faucets)
+  test.equal(deploy({ saas_host = 'vm3' }).status, 'ok')
+  assert(table.concat(deploy({}).log):find 'on vm3 are neither updated nor stopped')
+  local run = deploy { saas_host = 'vm4' }
+  test.equal({ run.exit, run.error.message }, { 12, 'the previous faucet still runs on vm3, with the same key' })
   faucets.vm3 = test.failure('RB1404', 'no route')
-  assert(deploy({ saas_host = 'vm4' }):find 'cannot check .* on vm3 %(no route%)')
-  faucets.vm3 = { stdout = '' }
-  assert(not deploy({ saas_host = 'vm4' }):find 'coopsaas stop')
+  run = run:resume()
+  test.equal({ run.status, hosts.files['vm4:/app/coophive/saas/.env'] }, { 'waiting' })
+  test.equal(run:resume({ answers = APPROVED }).status, 'ok')
+  test.equal(deploy({ saas_host = 'vm4' }).status, 'ok')
+  faucets.vm3, faucets.vm4 = RUNNING, { stdout = '' }
+  test.equal(deploy({ saas_host = 'vm3' }).status, 'ok')
 end)
 
-test('a faucet whose host was not recorded is reported only if the host has changed', function()
-  for host, is_reported in pairs { vm3 = false, vm4 = true } do
+test('a faucet whose host was not recorded needs a confirmation only if the host has changed', function()
+  for host, status in pairs { vm3 = 'ok', vm4 = 'waiting' } do
     local deploy, options, hosts = site { [host] = RUNNING }
     options.files['keys/coophive/postgres.password'] = 'correct-horse'
     hosts.files['vm3:/app/coophive/saas/.env'] = ''
-    test.equal(deploy({ saas_host = host }):find 'coopsaas stop' ~= nil, is_reported)
+    test.equal(deploy({ saas_host = host }).status, status)
   end
 end)

@@ -51,11 +51,13 @@ test('a failed on-chain job fails the run', function()
   assert(run.error.hint:find 'Got bacalhau job ID', run.error.hint)
 end)
 
-test('input that an on-chain job would lose is rejected or reported', function()
-  local run, sent = order { inputs = { Message = '1+1=2' } }
-  test.equal({ run.exit, sent }, { 2, 0 })
-  local logged = table.concat(order({ module = 'cowsay:v0.1.2', inputs = { Message = 'moo', Eyes = 'xx' } }).log)
-  assert(logged:find 'cowsay:v0.1.2 is ignored' and logged:find 'Eyes is ignored', logged)
+test('input that an on-chain job would lose is rejected', function()
+  for _, params in ipairs {
+    { inputs = { Message = '1+1=2' } }, { module = 'cowsay:v0.1.2' }, { inputs = { Message = 'moo', Eyes = 'xx' } },
+  } do
+    local run, sent = order(params)
+    test.equal({ run.exit, sent }, { 2, 0 })
+  end
 end)
 
 test('where the job creator has never run nothing is ordered', function()

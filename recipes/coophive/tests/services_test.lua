@@ -151,7 +151,6 @@ end)
 test('without contracts it says what to type', function()
   local run = test.run('../services.lua', {
     files = coophive.boot(coophive.chain()).files, params = { coophive = 'coophive' },
-    calls = { ['process.sh'] = test.real },
   })
   test.equal({ run.exit, run.error.message, run.error.hint },
     { 12, 'no contracts are deployed yet', 'runbook run recipes/coophive/boot, then run this recipe again' })
@@ -178,32 +177,24 @@ test('programs that have lost the chain are reported and restarted, and no job i
   test.equal({ unpack(programs.state().order, 6) }, { 'job-creator' })
 end)
 
-test('a program that loses the chain after its start fails the run, and missing Docker is a warning', function()
+test('a program that loses the chain after its start fails the run', function()
   local calls = working()
   calls[1] = supervisor(nil, { ['solver.log'] = '2026-01-01T10:00:00Z' })
-  calls['docker.command'] = test.failure('RB0612', 'the Docker daemon is not reachable')
   local run = test.run('../services.lua', {
     after = booted(coophive.chain(), calls[1]), params = { coophive = 'coophive' }, calls = calls,
   })
   test.equal({ run.status, run.error.path }, { 'cancelled', 'check service health' })
-  assert(table.concat(run.log):find 'warning: jobs will fail until Docker is available')
 end)
 
-test('a bacalhau that started without Docker is restarted once Docker is available', function()
+test('a bacalhau that started without Docker is restarted', function()
   local programs, params, calls = supervisor(), { coophive = 'coophive' }, working()
-  local has_docker, found_docker = false, false
+  local found_docker
   local start = programs['service.start']
   programs['service.start'] = function(call)
-    if call.name == 'bacalhau' then
-      found_docker = has_docker
-    end
+    found_docker = found_docker or call.name == 'bacalhau'
     return start(call)
   end
   calls[1] = programs
-  calls['docker.command'] = function(call)
-    local is_down = (call.list or call.argv)[1] == 'version' and not has_docker
-    return is_down and test.failure('RB0612', 'the Docker daemon is not reachable') or { text = ' 172.17.0.0/16' }
-  end
   calls['http.get'] = function(call)
     if call.url:find '/node_info$' then
       return { status = 200, body = coophive.node_info(found_docker) }
@@ -213,9 +204,7 @@ test('a bacalhau that started without Docker is restarted once Docker is availab
   local run = test.run('../services.lua', {
     after = booted(coophive.chain(), programs), params = params, calls = calls,
   })
-  run = test.run('../services.lua', { after = run, params = params })
-  test.equal({ run.status, #programs.state().order }, { 'ok', 5 })
-  has_docker = true
+  found_docker = false -- its supervisor restarted it while Docker was down
   run = test.run('../run_job.lua', { after = run, params = params })
   test.equal(run.error.message, 'bacalhau could not reach Docker when it started, and does not try again')
   run = test.run('../services.lua', { after = run, params = params })
@@ -229,11 +218,11 @@ local function on_booted_chain()
   return { after = booted(coophive.chain(), programs), params = { coophive = 'coophive' }, calls = calls }, programs
 end
 
-test("nothing is started while another program has the solver's port", function()
+test('nothing is started without Docker', function()
   local options, programs = on_booted_chain()
-  options.calls['http.get'] = { status = 404 }
+  options.calls['docker.command'] = test.failure('RB0612', 'the Docker daemon is not reachable')
   local run = test.run('../services.lua', options)
-  test.equal({ run.status, run.exit, run.error.path, programs.state().order }, { 'failed', 12, 'start solver', {} })
+  test.equal({ run.status, programs.state().order }, { 'failed', {} })
 end)
 
 test('an offer that contradicts offer_gpu fails the run', function()

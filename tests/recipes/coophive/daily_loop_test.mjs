@@ -1,5 +1,5 @@
 // Edits a contract and the Go program, and checks that the README's command runs the new code. Hardhat, anvil and the Go
-// compiler are real. Docker is not available, and runbook is not on PATH.
+// compiler are real. Only `services` has Docker, and runbook is not on PATH.
 import { strict as assert } from 'node:assert';
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -60,11 +60,11 @@ test('the daily loop', async (t) => {
   writeFileSync(join(checkout, 'hardhat/deploy/008_extra.ts'), extraScript);
   await machine.does('install');
   writeFileSync(join(machine.folder, 'clean.sh'), machine.recipe('clean', "--approve 'remove the chain'"));
-  machine.environment.DOCKER_HOST = `unix://${machine.folder}/no-daemon`;
+  const withoutDocker = (command, exit) => machine.ends(`env DOCKER_HOST=unix://${machine.folder}/no-daemon ${command}`, exit);
 
   await t.test('boot continues with anvil, as its hint says', async () => {
-    const [, resume] = /runbook (resume -p node=anvil)/.exec(await machine.does('boot', '', 1));
-    await machine.ends(`${runbook} ${resume}`);
+    const [, resume] = /runbook (resume -p node=anvil --may-change node)/.exec(await withoutDocker(machine.recipe('boot'), 1));
+    await withoutDocker(`${runbook} ${resume}`);
     await machine.does('services');
     assert.match(await solverLog(), /version one/);
   });
@@ -124,8 +124,8 @@ test('the daily loop', async (t) => {
   });
 
   await t.test('stop and clean need no Docker', async () => {
-    assert.doesNotMatch(await machine.does('stop'), /warning/);
+    await withoutDocker(machine.recipe('stop'));
     assert.equal((await machine.does('status')).match(/is not started/g).length, 7);
-    assert.doesNotMatch(await machine.ends(`sh ${machine.folder}/clean.sh`), /warning/);
+    await withoutDocker(`sh ${machine.folder}/clean.sh`);
   });
 });

@@ -43,7 +43,12 @@ test('deploy scripts', async (t) => {
     }
     await rpc('evm_setAutomine', true);
     installation.installCurrent();
-    assert.match(await project.sh('runbook resume 2>&1'), /finish deployPayments/);
+    assert.match(await project.sh(`${boot} --restart --yes 2>&1`), /finish deployPayments/);
+    assert.equal(await sent(), TRANSACTIONS);
+  });
+
+  await t.test('a project without the store adopts that deployment', async () => {
+    await project.sh(`rm -r .runbook; ${boot}`);
     assert.equal(await sent(), TRANSACTIONS);
   });
 
@@ -60,7 +65,7 @@ test('deploy scripts', async (t) => {
     assert.equal((await start('runbook resume').ended).code, 1);
     assert.doesNotMatch(project.read('coophive/hardhat/deployments/geth/.migrations.json'), /deployJobCreator/);
     const before = await sent();
-    await project.sh(/`(runbook cancel .*)`, then run: (.*)/.exec(failed.output).slice(1).join(';'));
+    await project.sh(/`(runbook cancel .*)`, and .*, run: (.*)/.exec(failed.output).slice(1).join(';'));
     assert.equal(await sent(), before + TRANSACTIONS + 1);
   });
 });

@@ -101,18 +101,6 @@ test('the local stack with the real programs', async (t) => {
     assert.match(await onChain('no-image', 1), /the job failed: [^]*Got bacalhau job ID/);
   });
 
-  await t.test('a bacalhau that started without Docker is restarted', async () => {
-    const withoutDocker = `env DOCKER_HOST=unix://${machine.folder}/no-daemon`;
-    const output = await machine.ends(`${withoutDocker} ${machine.recipe('services', '-p restart=bacalhau')}`);
-    assert.match(output, /warning: jobs will fail until Docker is available/);
-    const before = await dealCount();
-    const failed = await machine.does('run_job', '', 1);
-    assert.match(failed, /bacalhau could not reach Docker when it started/);
-    assert.equal(await dealCount(), before);
-    assert.match(await machine.does('services'), /bacalhau could not reach Docker[^\n]*restarting it/);
-    assert.match(await machine.resumesAsHinted(failed), /message: moo/);
-  });
-
   assert.equal((await machine.does('balances')).match(/ ether +\S+ tokens/g).length, 7);
   await machine.does('stop');
   await shell(machine, machine.recipe('clean', "--approve 'remove the chain'"));

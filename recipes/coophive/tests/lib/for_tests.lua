@@ -1,7 +1,7 @@
 -- For the tests of these recipes alone: a chain, a hardhat that deploys CoopHive's contracts on it, and hosts.
 
 local accounts = require 'accounts'
-local deployment = require 'deployment'
+local deploy_scripts = require 'deploy_scripts'
 local eth = require 'eth'
 local fs = require 'fs'
 local json = require 'json'
@@ -60,7 +60,7 @@ end
 --- A checkout with its accounts, whose contracts are compiled.
 local function checkout()
   local files = { ['coophive/.env'] = accounts.of_development() }
-  for _, script in ipairs(deployment.SCRIPTS) do
+  for _, script in ipairs(deploy_scripts.SCRIPTS) do
     for _, name in ipairs(script.contracts) do
       files[M.artifact_file(name)] = json.encode(M.artifact(name))
     end
@@ -178,7 +178,7 @@ local function deploy(chain, cut)
       end
     end
     local done, addresses = read '.migrations.json' or {}, { solver = '0x3C44CdDdB6a900fa2b585dd299e03d12FA4293BC' }
-    for _, script in ipairs(deployment.SCRIPTS) do
+    for _, script in ipairs(deploy_scripts.SCRIPTS) do
       for _, name in ipairs(script.contracts) do
         local one = read(name .. '.json')
         if not one then
@@ -189,7 +189,7 @@ local function deploy(chain, cut)
         addresses[name], known[name] = one.address, { address = one.address }
       end
       for _, line in ipairs(done[script.id] and {} or script.calls) do
-        local words = deployment.in_words(line, addresses)
+        local words = deploy_scripts.in_words(line, addresses)
         local made = chain['eth.send'] { signature = words[1], args = words[2], to = words.to, account = M.ADMIN }
         if not made.hash then
           error(made, 0) -- it reverted
@@ -225,7 +225,6 @@ function M.boot(chain, cut)
         local results = { eth_accounts = { M.RICH }, web3_clientVersion = 'anvil/v1' }
         return results[call.method] or M.unknown { call.method }
       end,
-      ['service.status'] = test.failure('RB0904', 'this run has no such service'),
       ['hardhat.compile'] = { compiled = 0, ms = 1 },
       ['hardhat.deploy'] = deploy(chain, cut or {}),
     },
