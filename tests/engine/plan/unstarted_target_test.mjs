@@ -19,5 +19,5 @@ test('a plan continues past a target that an earlier step may start', async (t) 
 });
 
 test('an unreachable target fails a plan that has skipped nothing', async (t) => {
-  assert.match(await plan(t, 1, ''), /RB0701/);
+  assert.match(await plan(t, 3, ''), /RB0701/);
 });

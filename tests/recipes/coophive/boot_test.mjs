@@ -20,7 +20,7 @@ const FIRST_BOOT = 6 + DEPLOYMENT;
 const PLANNED = [
   'start the chain', 'wait for the chain', 'calculate required funds', 'fund the admin', 'fund accounts', 'compile the contracts',
   'check the deployment records', 'configure the hardhat network', 'deploy the contracts',
-  'check the contracts', 'record the contracts', 'transfer tokens', 'read balances',
+  'check the contracts', 'record the contracts', 'transfer tokens',
 ];
 
 class Checkout extends Project {

@@ -43,7 +43,7 @@ test('deploy scripts', async (t) => {
     }
     await rpc('evm_setAutomine', true);
     installation.installCurrent();
-    assert.match(await project.sh(`${boot} --restart --yes 2>&1`), /finish deployPayments/);
+    assert.match(await project.sh(`runbook cancel @last; ${boot} 2>&1`), /finish deployPayments/); // its outcome is unknown
     assert.equal(await sent(), TRANSACTIONS);
   });
 

@@ -1,4 +1,4 @@
-// Runs of recipes/coophive/production that the released version started are resumed after an upgrade.
+// Runs of recipes/coophive/production that the released version started are restarted after an upgrade.
 // Needs what site.mjs needs, and `tests/real/setup.sh released`.
 import { strict as assert } from 'node:assert';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -10,7 +10,7 @@ import { killCount } from '../../support/share.mjs';
 import { Installation, killPoints } from '../upgrade.mjs';
 import { Site, call, ethers, names } from './site.mjs';
 
-test('production resumes after an upgrade', async (t) => {
+test('production deploys nothing twice after an upgrade', async (t) => {
   const site = new Site(t);
   const installation = new Installation(t);
   rmSync(join(site.folder, 'recipes'), { recursive: true });
@@ -33,7 +33,7 @@ test('production resumes after an upgrade', async (t) => {
     // Each trial is a new deployment on the same chain and hosts.
     for (const directory of [records, join(site.folder, '.runbook')]) rmSync(directory, { recursive: true });
     const before = await sent();
-    await installation.resumesAfterUpgrade(args, { ...options, killAt });
+    await installation.restartsAfterUpgrade(args, { ...options, killAt });
     assert.equal(await sent(), before + 20 + 3); // the deployment, and tokens for three accounts
     const { address } = JSON.parse(readFileSync(join(records, 'CoopHiveController.json'), 'utf8'));
     assert.equal(site.settings('vm2', 'resource-provider').WEB3_CONTROLLER_ADDRESS, address);

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 
 import { killCount } from '../../support/share.mjs';
-import { Installation, killPoints, stepPaths } from '../upgrade.mjs';
+import { Installation, killPoints } from '../upgrade.mjs';
 import { Machine, api } from './machine.mjs';
 
 const ANVIL = ['coophive/boot', '-p', 'node=anvil'];
@@ -34,14 +34,14 @@ test('the local stack after an upgrade', async (t) => {
 
   /// Runs a recipe with the released version, first to its end and then up to each kill point. Returns the events of
   /// the complete run.
-  async function resumes(args, { prepare = async () => {}, check }) {
+  async function restarts(args, { prepare = async () => {}, check }) {
     installation.installReleased();
     await prepare();
     const events = await run(...args);
     for (const killAt of killPoints(t, args.join(' '), events, kills)) {
       installation.installReleased();
       await prepare();
-      await installation.resumesAfterUpgrade(args, { ...options, killAt });
+      await installation.restartsAfterUpgrade(args, { ...options, killAt });
       await check();
     }
     return events;
@@ -56,7 +56,7 @@ test('the local stack after an upgrade', async (t) => {
     assert.equal(failed.exit, 1);
     installation.installCurrent();
     await installation.succeeds(['run', 'coophive/status'], noDocker);
-    await installation.succeeds(['resume', failed.events[0].run, '-p', 'node=anvil'], noDocker);
+    await installation.succeeds(['run', ...ANVIL, '--restart', '--yes'], noDocker);
     assert.equal(await machine.sent(), 26);
     await installation.succeeds(['run', 'coophive/stop'], noDocker);
     await installation.succeeds(['run', 'coophive/clean', ...APPROVE], noDocker);
@@ -64,7 +64,7 @@ test('the local stack after an upgrade', async (t) => {
 
   let stopEvents;
   await t.test('boot', async () => {
-    await resumes(ANVIL, {
+    await restarts(ANVIL, {
       prepare: async () => (stopEvents = await run('coophive/stop')),
       check: async () => assert.equal(await machine.sent(), 26),
     });
@@ -72,7 +72,7 @@ test('the local stack after an upgrade', async (t) => {
 
   await t.test('boot and stop under a parent recipe', async () => {
     writeFileSync(join(project, 'parent.lua'), "run_recipe('coophive/stop')\nrun_recipe('coophive/boot', { node = 'anvil' })\n");
-    await resumes(['parent.lua'], { check: async () => assert.equal(await machine.sent(), 26) });
+    await restarts(['parent.lua'], { check: async () => assert.equal(await machine.sent(), 26) });
   });
 
   await t.test('services', async () => {
@@ -85,32 +85,33 @@ test('the local stack after an upgrade', async (t) => {
       }
       assert.deepEqual(await services(), []);
     };
-    const released = await resumes(['coophive/services'], { prepare, check: async () => assert.equal((await services()).length, 5) });
-    assert.deepEqual(stepPaths(await run('coophive/services')), stepPaths(released));
-  });
-
-  await t.test('run_job', async () => {
-    let deals;
-    await resumes(['coophive/run_job'], {
-      prepare: async () => (deals = (await machine.ask(`${api}/deals`)).length),
-      check: async () => assert.equal((await machine.ask(`${api}/deals`)).length, deals + 1),
-    });
+    await restarts(['coophive/services'], { prepare, check: async () => assert.equal((await services()).length, 5) });
+    installation.installReleased();
+    await prepare();
+    await run('coophive/services');
+    installation.installCurrent();
+    const calls = (await run('coophive/services')).filter(({ type }) => type === 'call.begun');
+    assert.deepEqual(calls.filter(({ primitive }) => primitive === 'service.start'), [], 'the running programs are adopted');
+    assert.equal((await installation.runbook(['run', ...ANVIL, '-p', 'chain_id=5'], options)).exit, 12);
   });
 
   await t.test('an on-chain job that the released version has ordered', async () => {
     installation.installReleased();
-    const args = ['run', 'coophive/run_job', '-p', 'on_chain=true', '--until', 'read the job ID'];
+    const args = ['run', 'coophive/run_job', '-p', 'on_chain=true', '--until', 'read its number'];
     const before = (await machine.ask(`${api}/deals`)).length;
     await installation.runbook(args, options);
     installation.installCurrent();
-    assert.match(await machine.ends(`${installation.program} resume`), /< moo >/);
+    assert.match(await machine.ends(`${installation.program} resume`, 12), /RB1208/);
+    const renamed = ['submit the job on chain=order the job', 'read the job ID=read its number', 'wait for a free provider=no other job runs'];
+    const answers = [...renamed.flatMap((pair) => ['--same', pair]), '--removed', 'read the accounts'];
+    assert.match(await machine.ends([installation.program, 'resume', ...answers]), /< moo >/);
     assert.equal((await machine.ask(`${api}/deals`)).length, before + 1);
   });
 
   await t.test('faucet and saas', async () => {
-    await resumes(['coophive/faucet'], { check: async () => assert.deepEqual(await containers(), ['coophive-faucet']) });
+    await restarts(['coophive/faucet'], { check: async () => assert.deepEqual(await containers(), ['coophive-faucet']) });
     const check = async () => assert.deepEqual(await containers(), ['coophive-faucet', 'coopsaas-api-1']);
-    await resumes(['coophive/saas'], { check });
+    await restarts(['coophive/saas'], { check });
     const before = await machine.ends('docker ps --quiet');
     await run('coophive/saas');
     assert.equal(await machine.ends('docker ps --quiet'), before, 'a second run replaces no container');
@@ -119,7 +120,7 @@ test('the local stack after an upgrade', async (t) => {
 
   await t.test('stop', async () => {
     const [killAt] = killPoints(t, 'stop', stopEvents, 1);
-    await installation.resumesAfterUpgrade(['coophive/stop'], { ...options, killAt });
+    await installation.restartsAfterUpgrade(['coophive/stop'], { ...options, killAt });
     assert.deepEqual([await services(), await containers()], [[], []]);
   });
 
@@ -128,9 +129,9 @@ test('the local stack after an upgrade', async (t) => {
     installation.installReleased();
     const [bootKill] = killPoints(t, 'boot in Docker', await run('coophive/boot'), 1);
     const [cleanKill] = killPoints(t, 'clean', await run('coophive/clean', ...APPROVE), 1);
-    await installation.resumesAfterUpgrade(['coophive/boot'], { ...options, killAt: bootKill });
+    await installation.restartsAfterUpgrade(['coophive/boot'], { ...options, killAt: bootKill });
     assert.equal(await machine.sent(), 32);
-    await installation.resumesAfterUpgrade(['coophive/clean', ...APPROVE], { ...options, killAt: cleanKill, resumeArgs: APPROVE });
+    await installation.restartsAfterUpgrade(['coophive/clean', ...APPROVE], { ...options, killAt: cleanKill, resumeArgs: APPROVE });
     assert.deepEqual([await containers(), await machine.ends('docker volume ls --quiet')], [[], '']);
   });
 });
