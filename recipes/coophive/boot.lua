@@ -52,14 +52,16 @@ end)
 local chain = eth.chain { url = p.rpc_url, key = people.admin.key, chain_id = p.chain_id }
 
 -- fund-admin, fund-services-ether
-local required = step('calculate required funds', function()
-  return money.missing_ether(chain, services, ETHER) + eth.ether(1) -- for gas
+local shortfall = step('calculate required funds', function()
+  return money.admin_shortfall(chain, services, ETHER)
 end)
-step('fund the admin', { on_replay = 'repeat' }, function()
-  money.fund_admin(chain, people, required)
-end)
-each('fund accounts', services, { jobs = 6 }, function(address)
-  chain:top_up { to = address, target = ETHER }
+if shortfall then
+  step('fund the admin', function()
+    money.fund_admin(chain, people, shortfall)
+  end)
+end
+each('fund accounts', services, { jobs = 6, on_replay = 'repeat' }, function(address)
+  money.top_up_ether(chain, address, ETHER)
 end)
 
 -- compile-contracts

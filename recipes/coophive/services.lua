@@ -60,10 +60,7 @@ local function start(program)
   local name, version = program.name, programs.version(program[1]) or {}
   local digest = crypto.sha256(json.encode { { unpack(program) }, program.env, version.hash })
   local before, status = running.entry(name), health.of_program(name)
-  local is_current = before and before.value.words == digest
-  if is_current and before.run == run_id() then
-    return -- an earlier attempt started it
-  elseif is_current and status == 'running' then
+  if status == 'running' and before and before.value.words == digest then
     return log(name .. ' is already running')
   elseif status == 'disconnected' then
     log(('%s %s; restarting it'):format(name, health.cause(name)))
@@ -74,7 +71,6 @@ local function start(program)
   running.start(program, HINTS[name], digest)
 end
 
-local people = accounts.of_env(p.coophive .. '/.env')
 local known = deployment.known()
 local address = step('find the Docker bridge address', function()
   docker_daemon.check() -- bacalhau runs the jobs in containers
@@ -92,6 +88,7 @@ if p.redeploy then
   })
   known = group('after the redeploy', deployment.known)
 end
+local people = accounts.of_env(p.coophive .. '/.env')
 step('check service balances', function()
   money.check(known, people)
 end)

@@ -21,43 +21,50 @@ local function find_funding_account(chain, people)
   end
 end
 
---- Returns the amount that chain:top_up would send to the accounts. Call it inside a step.
---- @param chain eth.Chain
+--- Returns the ether that the admin must receive before it can top up the accounts. Call it inside a step.
+--- @param chain eth.Chain of the admin
 --- @param addresses string[]
 --- @param target bigint
---- @return bigint
-function money.missing_ether(chain, addresses, target)
-  local missing = bigint(0)
+--- @return bigint? nil if it has enough
+function money.admin_shortfall(chain, addresses, target)
+  local missing = eth.ether(1) - chain:balance(chain.sender) -- for gas
   for _, address in ipairs(addresses) do
     local balance = chain:balance(address)
     if balance * 2 < target then
       missing = missing + target - balance
     end
   end
-  return missing
+  return missing > 0 and missing + eth.ether(9) or nil
 end
 
---- Tops up the admin from the unlocked account of a development node. Call it inside a step.
---- @param chain eth.Chain
+--- Pays the admin from the unlocked account of a development node. Call it inside a step.
+--- @param chain eth.Chain of the admin
 --- @param people coophive.Accounts
---- @param required bigint
-function money.fund_admin(chain, people, required)
-  local admin = people.admin.address
-  if chain:balance(admin) >= required then
-    return
-  end
+--- @param amount bigint
+function money.fund_admin(chain, people, amount)
   local funder = find_funding_account(chain, people) or fail {
     ('the admin %s needs %s ether, and the node has no unlocked account that could send the funds')
-      :format(admin, required:format 'ether'),
-    hint = 'send that amount to the admin, then runbook resume',
+      :format(chain.sender, amount:format 'ether'),
+    hint = 'send that amount to the admin, then run this recipe again', final = true,
   }
-  eth.top_up {
-    to = admin, target = required + eth.ether(9), below = required, account = funder, url = chain.options.url,
-    chain_id = chain.options.chain_id,
+  eth.transfer {
+    to = chain.sender, value = amount, account = funder, url = chain.options.url, chain_id = chain.options.chain_id,
   }
 end
 
---- Tops up an account that has less than half of the target, like chain:top_up. Call it inside a step.
+--- Tops up an account that has less than half of the target. Call it inside a step.
+--- After `clean`, chain:top_up could take geth's new chain, with the same genesis block, for a lagging replica.
+--- @param chain eth.Chain
+--- @param address string
+--- @param target bigint
+function money.top_up_ether(chain, address, target)
+  local balance = chain:balance(address)
+  if balance * 2 < target then
+    chain:transfer { to = address, value = target - balance }
+  end
+end
+
+--- Tops up an account that has less than half of the target in tokens. Call it inside a step.
 --- @param chain eth.Chain
 --- @param token string the token's address
 --- @param address string

@@ -79,7 +79,7 @@ class Checkout extends Project {
 const startedSteps = (stdout) =>
   stdout.split('\n').slice(0, -1).map(JSON.parse).filter(({ type }) => type === 'step.started').map(({ step }) => step);
 
-test('a boot on geth survives a kill at every step', async (t) => {
+test('a boot on geth survives a kill at every step, and works again after clean', async (t) => {
   const project = new Checkout(t, 'geth');
   const plan = await project.exits(0, 'plan', ...project.args());
   for (const step of PLANNED) assert.match(plan, new RegExp(`^${step}`, 'm'));
@@ -97,6 +97,11 @@ test('a boot on geth survives a kill at every step', async (t) => {
   }
   assert.equal(await project.sent(), FIRST_BOOT);
   for (const name of NAMES.slice(1)) await project.assertFunded(project.wallets[name]);
+
+  // The next chain has the same genesis block, but not the payments.
+  await project.exits(0, 'run', join(top, 'recipes/coophive/clean.lua'), '-p', 'coophive=coophive', '--approve', 'remove the chain');
+  const { output } = await project.runbook('run', ...project.args(), '--until', 'compile the contracts');
+  assert.equal(await project.sent(), 6, output);
 });
 
 test('a boot on anvil applies each input, or fails', async (t) => {
