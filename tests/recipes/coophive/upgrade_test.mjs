@@ -131,7 +131,8 @@ test('the local stack after an upgrade', async (t) => {
     const [cleanKill] = killPoints(t, 'clean', await run('coophive/clean', ...APPROVE), 1);
     await installation.restartsAfterUpgrade(['coophive/boot'], { ...options, killAt: bootKill });
     assert.ok((await machine.sent()) <= 32 + 6); // a cancel voids the open payments
-    assert.equal((await machine.does('balances')).match(/ 1000 ether +100000 tokens/g).length, 6);
+    const balances = await machine.does('balances');
+    assert.equal(balances.match(/ 1000 ether +100000 tokens/g)?.length, 6, balances);
     await installation.restartsAfterUpgrade(['coophive/clean', ...APPROVE], { ...options, killAt: cleanKill, resumeArgs: APPROVE });
     assert.deepEqual([await containers(), await machine.ends('docker volume ls --quiet')], [[], '']);
   });
