@@ -149,6 +149,7 @@ prove_git() { PATH="$cache/conda/git/bin:$PATH" program modules/git/test_modules
 prove_coophive() { node --test tests/fakes/coophive/services_test.mjs && node --test tests/fakes/coophive/chain_test.mjs; }
 prove_kaleido() { node --test tests/recipes/kaleido/cluster_test.mjs; }
 prove_coophive_stack() { node --test tests/recipes/coophive/stack_test.mjs && node --test tests/recipes/coophive/resume_test.mjs; }
+prove_coophive_boot() { offline node --test tests/recipes/coophive/boot_test.mjs; }
 prove_coophive_daily_loop() { node --test tests/recipes/coophive/daily_loop_test.mjs; }
 prove_coophive_real_programs() {
   if [ -z "${RUNBOOK_COOPHIVE:-}" ] || [ -z "${RUNBOOK_COOPHIVE_CHECKOUT:-}" ] || [ -z "${RUNBOOK_BACALHAU:-}" ]; then
@@ -157,7 +158,9 @@ prove_coophive_real_programs() {
   fi
   node --test tests/recipes/coophive/real_programs_test.mjs
 }
-prove_crib_published_contracts() { node --test tests/recipes/crib/published_contracts_test.mjs tests/recipes/crib/plan_test.mjs; }
+prove_crib_published_contracts() {
+  node --test tests/recipes/crib/published_contracts_test.mjs tests/recipes/crib/plan_test.mjs tests/recipes/crib/every_input_test.mjs
+}
 prove_http_certificates() { offline node tests/modules/http_certificates_test.mjs; }
 prove_hardhat_node() { program modules/test_chains '[.hardhat]'; }
 prove_hardhat() { program modules/test_modules_hardhat '[.hardhat]'; }
@@ -251,9 +254,7 @@ prove_upgrade_coophive() {
   node --test tests/recipes/coophive/upgrade_test.mjs &&
     alone node --test tests/recipes/coophive/production_upgrade_test.mjs
 }
-prove_upgrade_recipes() {
-  offline node --test tests/recipes/coophive/deploy_scripts_test.mjs tests/recipes/crib/changed_namespace_test.mjs
-}
+prove_upgrade_recipes() { offline node --test tests/recipes/coophive/deploy_scripts_test.mjs; }
 prove_upgrade_crib() { node --test tests/recipes/crib/upgrade_test.mjs; }
 prove_upgrade_kaleido() { alone node --test tests/recipes/kaleido/upgrade_test.mjs; }
 prove_upgrade_plutus() { with_tools node --test tests/recipes/plutus/upgrade_test.mjs; }
