@@ -1,6 +1,7 @@
 // top_up: declared and called.
 #include <fmt/format.h>
 
+#include "engine/io/http/http_url.h"
 #include "modules/eth/chain/current_state.h"
 #include "modules/eth/chain/development_node.h"
 #include "modules/eth/chain/options.h"
@@ -74,6 +75,10 @@ Task<std::string> missing_payment(Call& call, ChainClient& client, const Account
     const bool is_counted = nonces.paid_with(row.nonce, paid.intent.newest().hash) != nullptr;
     if (is_counted || paid.intent.to != to || paid.intent.value == Bigint() ||
         is_for_other_url(call, client, paid)) {
+      continue;
+    }
+    // A local chain is often created again, which only the instance tells from a lag.
+    if (paid.intent.instance.empty() && parse_origin(client.shown_url()).is_loopback()) {
       continue;
     }
     const Json development = co_await development_metadata(call, client);

@@ -180,6 +180,20 @@ test('top_up pays again on a chain that was created again from the same genesis 
   assert.doesNotMatch(ended.output, /warning/);
 });
 
+test('a transfer on an earlier local chain does not stop top_up', async (t) => {
+  const chain = await newChain(t);
+  const snapshot = await chain.rpc('evm_snapshot');
+  const node = await hosted(chain, { kind: 'balancer', share: 0, lagMs: 0 });
+  const direct = chain.node;
+  chain.node = node.url;
+  await chain.run(PAY);
+  chain.node = direct;
+  await chain.rpc('evm_revert', snapshot);
+  chain.node = node.url;
+  const ended = await chain.begin(`chain:top_up { to = '${PAYEE}', target = 5000, patience = '1s' }`).ended;
+  assert.equal(resultOf(ended).sent, true);
+});
+
 test('a reused deployment raises the bound', async (t) => {
   const chain = await newChain(t);
   await chain.rpc('evm_mine');
