@@ -121,13 +121,10 @@ end
 function kubernetes_nodes.find(cluster, namespace)
   local found = instances(cluster)
   if #found == 0 then
-    local _, problem = pcall(fail, {
+    fail {
       ('no chainlink node crib pods found in %s, is your crib cluster deployed?'):format(namespace),
       hint = 'if it is deployed, check the parameters namespace and context',
-    })
-    problem.detail = problem.detail or {}
-    problem.detail.suspected_parameters = { 'namespace', 'context' }
-    error(problem, 0)
+    }
   end
   local ingresses = cluster:list { 'ingresses' }
   if #ingresses == 0 then

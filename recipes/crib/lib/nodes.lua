@@ -39,8 +39,6 @@ local function cluster_of(p)
     return found
   elseif found.code == 'RB3108' then
     found.hint = 'check the parameters context and kubeconfig. To list the contexts: kubectl config get-contexts'
-    found.detail = found.detail or {}
-    found.detail.suspected_parameters = { 'context', 'kubeconfig' }
   end
   error(found, 0)
 end

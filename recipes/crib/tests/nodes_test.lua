@@ -129,7 +129,6 @@ end)
 
 test('a misspelt namespace or context names its parameter', function()
   assert(of_cluster({}).error.hint:find('check the parameters namespace and context', 1, true))
-  test.equal(of_cluster({}).error.detail.suspected_parameters, { 'namespace', 'context' })
   local calls = { ['kubectl.connect'] = test.failure('RB3108', 'the kubeconfig has no such context') }
   local run = list { params = { context = 'crip' }, calls = calls }
   test.equal({ run.exit, run.error.code }, { 2, 'RB3108' })
