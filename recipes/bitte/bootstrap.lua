@@ -98,7 +98,7 @@ local repo = { name = p.cluster, folder = p.folder }
 -- 1. Check the IAM users, and read the results of the prepare recipe.
 local account = aws.account { profile = p.profile, region = p.region }
 local user = administrators.check(account, p.admins, p)
-local prepared = step('see what prepare has made', function()
+local prepared = step('read the outputs of prepare', function()
   local found = state.get('bitte/' .. p.cluster) or {}
   if not p.kms and found.account and found.account ~= account.id then
     fail {
@@ -120,15 +120,15 @@ local wanted = {
 clusters.check_region(wanted.kms, p.region)
 
 -- 2. Find the repository or its skeleton, and reject an unsupported version of bitte before anything is created.
-local place = step('see whether there is a repository', function()
+local place = step('locate the repository', function()
   return repository.locate(repo, p.skeleton or p.skeleton_url, wanted)
 end)
 local is_new_repository = place ~= repository.EXISTS
 local flake
 if is_new_repository then
-  flake = step('see which bitte the skeleton has', function() return repository.inspect_skeleton(repo, place) end)
+  flake = step('inspect the skeleton', function() return repository.inspect_skeleton(repo, place) end)
 else
-  flake = step('see which bitte the repository has', { on_replay = 'repeat' }, function()
+  flake = step('inspect the repository', { on_replay = 'repeat' }, function()
     return repository.inspect(repo)
   end)
 end
@@ -154,20 +154,20 @@ if is_new_repository then
   end)
 end
 local env = clusters.dev_shell(repo, domain, account, backend)
-step('make the key pair of the nix cache, once', { on_replay = 'repeat' }, function()
+step('generate the nix cache key', { on_replay = 'repeat' }, function()
   encrypted.make_cache_key(repo, env)
 end)
 if is_new_repository then
-  local diff = step('write the new cluster into it', { on_replay = 'reuse' }, function()
+  local diff = step('write the cluster configuration', { on_replay = 'reuse' }, function()
     local has_boot_disk = clients.has_boot_disk(account, wanted.client_image, p.cluster)
     return repository.write_cluster(repo, copied, wanted, has_boot_disk)
   end)
   gate('approve the repository', repository.review(repo, diff))
-  step('see that nothing of its former owners is left', { on_replay = 'reuse' }, function()
+  step('check for skeleton leftovers', { on_replay = 'reuse' }, function()
     repository.check_leftovers(repo, copied, wanted)
   end)
 end
-local evaluated = step('see what nix makes of it', function() return repository.evaluate(repo, wanted) end)
+local evaluated = step('evaluate the flake', function() return repository.evaluate(repo, wanted) end)
 clusters.check_region(evaluated.kms, p.region) -- in another admin's clone, only the repository names the KMS key
 
 --- @type bitte.Cluster
@@ -177,18 +177,18 @@ local cluster = {
 }
 
 -- 5. Create the Google OAuth client of the monitoring pages.
-local needs_oauth_client = step('see whether the pages of the cluster have a login', function()
+local needs_oauth_client = step('check for an OAuth client', function()
   return encrypted.needs_oauth_client(cluster)
 end)
 if needs_oauth_client then
-  local oauth_client = manual('make the login of the pages at Google', encrypted.oauth_question(cluster))
-  step('encrypt the login of the pages', function() encrypted.save_oauth_client(cluster, oauth_client) end)
+  local oauth_client = manual('create a Google OAuth client', encrypted.oauth_question(cluster))
+  step('encrypt the OAuth credentials', function() encrypted.save_oauth_client(cluster, oauth_client) end)
 end
 
 -- 6. Generate the root CA and the other secrets, and commit.
-step('bring back the secrets that are kept', { on_replay = 'repeat' }, function() encrypted.restore(cluster) end)
-each('make the secrets of', evaluated.machines, function(name) encrypted.generate(cluster, name) end)
-step('see that the secrets fit together', { on_replay = 'repeat' }, function() encrypted.verify(cluster) end)
+step('restore saved secrets', { on_replay = 'repeat' }, function() encrypted.restore(cluster) end)
+each('generate secrets', evaluated.machines, function(name) encrypted.generate(cluster, name) end)
+step('verify the secrets', { on_replay = 'repeat' }, function() encrypted.verify(cluster) end)
 step('commit the repository', function()
   return git.commit(('Make the cluster %s'):format(p.cluster), { folder = p.folder })
 end)
@@ -197,7 +197,7 @@ end)
 each('prebuild', evaluated.machines, function(name) first_start.build(cluster, name) end)
 step('prebuild and upload the client systems', { timeout = '12h' }, function() clients.cache_systems(cluster) end)
 workspaces.bitte_terraform(cluster, 'network')
-step('remember where terraform keeps its state', function() workspaces.save_backend(cluster) end)
+step('record the backend', function() workspaces.save_backend(cluster) end)
 
 -- 8. `bitte terraform core`
 log('warning: this recipe has never run on real AWS or NixOS. The machines of the next plan cost money, and '
@@ -211,7 +211,7 @@ local addresses = {}
 for name, machine in pairs(core.instances) do
   addresses[name] = machine['public-ip'] or machine.public_ip
 end
-step('remember the machines', function() state.put(('bitte/%s/machines'):format(p.cluster), addresses) end)
+step('record the machine addresses', function() state.put(('bitte/%s/machines'):format(p.cluster), addresses) end)
 local all_machines = machines.at(cluster, addresses)
 local servers = machines.servers(all_machines)
 
@@ -222,7 +222,7 @@ step('restore the tokens of core-1', { on_replay = 'repeat' }, function()
   bootstrap_tokens.restore(cluster, servers, new_machines)
 end)
 if is_generation_c then
-  step('let consul and vault start without each other', function()
+  step('disable the token wait', function()
     services.disable_token_wait(machines.servers(new_machines))
   end)
 end
@@ -236,9 +236,9 @@ if is_generation_c then
 end
 services.wait(servers)
 if is_generation_c then
-  step('have them wait for each other again', function() services.restore_token_wait(servers) end)
+  step('restore the token wait', function() services.restore_token_wait(servers) end)
 end
-step('keep the root token of vault', function() encrypted.save_root_token(cluster, servers[1]) end)
+step('save the vault root token', function() encrypted.save_root_token(cluster, servers[1]) end)
 step('save the Nomad token', { on_replay = 'repeat' }, function()
   bootstrap_tokens.save_nomad_token(cluster, servers[1])
 end)
@@ -253,7 +253,7 @@ end
 
 -- 10. `bitte certs --domain DOMAIN`: sign vault's intermediate CA.
 local tunnels = machines.open_tunnels(cluster, servers[1])
-step('sign the authority of vault', { timeout = '10m', idempotent = true, on_replay = 'repeat' }, function()
+step('sign the vault intermediate CA', { timeout = '10m', idempotent = true, on_replay = 'repeat' }, function()
   certificates.bitte_certs(cluster, tunnels.vault, user)
 end)
 step('commit the certificates', function()
@@ -264,7 +264,7 @@ end)
 for _, machine in ipairs(all_machines) do
   group('certificates on ' .. machine.name, function()
     machines.bitte_rebuild(cluster, { machine })
-    step('see that it shows them', function() certificates.check_installed(cluster, machine) end)
+    step('check the installed certificates', function() certificates.check_installed(cluster, machine) end)
     services.wait(servers)
   end)
 end

@@ -158,7 +158,7 @@ local function find()
   return found
 end
 
-local found = step('look for jobs', { timeout = '30m', on_replay = 'reuse' }, find) -- records only the names
+local found = step('list jobs', { timeout = '30m', on_replay = 'reuse' }, find) -- records only the names
 if not p.job then
   output { jobs = names.of(found) }
   return

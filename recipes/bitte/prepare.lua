@@ -80,7 +80,7 @@ local regions = { [p.region] = true }
 for _, region in ipairs(p.regions) do
   regions[region] = true
 end
-each('see whether there are three zones in', names.of(regions), function(region)
+each('check availability zones', names.of(regions), function(region)
   local found = account:call({
     'ec2', 'describe-availability-zones', region = region, input = { Filters = USABLE }, reads = true,
   }).value.AvailabilityZones
@@ -105,15 +105,15 @@ for index, admin in ipairs(p.admins) do
 end
 
 -- S3 bucket, KMS key, and the Route 53 hosted zone with its NS record. The bucket is free, and its name may be taken.
-local bucket = step('make the bucket', function()
+local bucket = step('create the S3 bucket', function()
   return account:bucket(p.bucket or ('%s-%s'):format(p.cluster, account.id))
 end)
-local key = step('make the key', { retry = { attempts = 12, max = '15s' } }, function() -- IAM shows new users late
+local key = step('create the KMS key', { retry = { attempts = 12, max = '15s' } }, function() -- IAM shows new users late
   return account:key('alias/bitte-' .. p.cluster, {
     description = 'bitte ' .. p.cluster, policy = key_policy.of(account, people, p.role),
   })
 end)
-local zone = step('make the zone', function()
+local zone = step('create the hosted zone', function()
   return account:zone(domain)
 end)
 --- Another AWS customer could take over a domain that is delegated to the name servers of a deleted zone.
@@ -131,7 +131,7 @@ delegation.write(parent, domain, zone, check_zone)
 -- AMIs
 local got, others = images.get(account, owner, p, located, bucket.name)
 
-output(step('remember it for bootstrap', { on_replay = 'repeat' }, function()
+output(step('record outputs for bootstrap', { on_replay = 'repeat' }, function()
   check_zone()
   local previous = state.get('bitte/' .. p.cluster) or {}
   if not others and previous.client_image == got.client then -- omitting the regions does not forget their images

@@ -42,7 +42,7 @@ end
 
 local ROUNDS = 3
 for round = 1, ROUNDS + 1 do
-  local failed = services.failed(('look at the services (%d)'):format(round), servers)
+  local failed = services.failed(('wait for service check %d'):format(round), servers)
   if not failed[1] then
     break
   elseif round <= ROUNDS then
@@ -50,8 +50,8 @@ for round = 1, ROUNDS + 1 do
       services.restart(failed, servers)
     end)
   else
-    manual('help the services', { text = services.told(failed, servers) })
-    if services.failed('look at them again', servers)[1] then
+    manual('repair the services manually', { text = services.told(failed, servers) })
+    if services.failed('wait for the repaired services', servers)[1] then
       fail { 'the services are still not running', hint = 'run the same command to try again', final = true }
     end
   end

@@ -52,7 +52,7 @@ function administrators.check(account, admins, p)
         .. "-p profile=… to an admin's profile", exit = 12,
     }
   end)
-  step('see that vault can know the admins', function()
+  step('check IAM user paths', function()
     for _, name in ipairs(admins) do
       local there = get_user(account, name, p)
       if there.Path ~= '/' then

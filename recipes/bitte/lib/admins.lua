@@ -81,7 +81,7 @@ end
 --- @param p table parameters cluster, admins, group, keys, profile
 --- @return table<string, string> their ARNs by name
 function admins.make(account, p)
-  step('make the group of admins', MAKE_MISSING, function()
+  step('create the IAM admin group', MAKE_MISSING, function()
     local existing = find(account, 'get-group', { GroupName = p.group })
     if existing then
       report_other_members(existing.Users or {}, p)
@@ -93,7 +93,7 @@ function admins.make(account, p)
       make(account, 'attach-group-policy', { GroupName = p.group, PolicyArn = ALL })
     end
   end)
-  local arns = each('make the admin', p.admins, MAKE_MISSING, function(user)
+  local arns = each('create IAM users', p.admins, MAKE_MISSING, function(user)
     local found = find(account, 'get-user', { UserName = user }) or make(account, 'create-user', { UserName = user })
       or look(account, 'get-user', { UserName = user })
     if not has(look(account, 'list-groups-for-user', { UserName = user }).Groups, 'GroupName', p.group) then
@@ -102,7 +102,7 @@ function admins.make(account, p)
     return found.User.Arn
   end)
 
-  local keys = step('see who can log in', PATIENTLY, function()
+  local keys = step('list access keys', PATIENTLY, function()
     local found = keys_of(account, p.admins)
     for index = #found.unused, 1, -1 do
       local file = file_of(p, found.unused[index].user)
@@ -135,7 +135,7 @@ function admins.make(account, p)
       without[#without + 1] = key.user
     end
   end
-  each('make a login for', without, MAKE_MISSING, function(user)
+  each('create access keys', without, MAKE_MISSING, function(user)
     local key, file = account:access_key(user), file_of(p, user)
     git_ignore.add(p.keys, { '*.credentials' })
     local text = '[%s]\naws_access_key_id = %s\naws_secret_access_key = %s\n'

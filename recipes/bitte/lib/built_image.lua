@@ -140,10 +140,10 @@ end
 --- @param bucket string
 --- @return string
 function built_image.make(account, p, kind, bucket)
-  local image = step('build it', { timeout = '12h' }, function()
+  local image = step('build the disk image', { timeout = '12h' }, function()
     return build(p, kind)
   end)
-  local tasks = step('bring its disks to AWS', { timeout = '12h', on_replay = 'repeat' }, function()
+  local tasks = step('start the snapshot import', { timeout = '12h', on_replay = 'repeat' }, function()
     make_role(account, bucket)
     local tasks = {}
     for index, disk in ipairs(image.disks) do
@@ -152,14 +152,14 @@ function built_image.make(account, p, kind, bucket)
     return tasks
   end)
   local how_far
-  local snapshots = wait_until('AWS has read them', {
+  local snapshots = wait_until('wait for the snapshot import', {
     timeout = '6h', every = '15s', why = function() return how_far end,
   }, function()
     local found
     found, how_far = snapshots_of(account, tasks)
     return found
   end)
-  return step('register it', function()
+  return step('register the AMI', function()
     return register(account, image, snapshots)
   end)
 end

@@ -96,7 +96,7 @@ end
 
 --- A person writes the record, where no account of ours has the zone above.
 local function write_by_hand(domain, servers)
-  local is_known = step('ask the zone above about the domain', function()
+  local is_known = step('check the DNS delegation', function()
     return are_same(ask_above(domain), servers)
   end)
   if is_known then
@@ -108,7 +108,7 @@ local function write_by_hand(domain, servers)
       :format(domain, domain, table.concat(servers, '`, `')),
   })
   local seen = {}
-  wait_until('the zone above names our servers', {
+  wait_until('wait for the DNS delegation', {
     timeout = '2h', every = '30s', why = function()
       return ('the parent zone delegates %s to %s'):format(domain, seen[1] and table.concat(seen, ', ') or 'no servers')
     end,
@@ -134,7 +134,7 @@ function delegation.write(parent, domain, zone, check_zone)
   if not parent then
     return write_by_hand(domain, zone.name_servers)
   end
-  local above = step('find the zone above', function()
+  local above = step('find the parent zone', function()
     local found = zone_above(parent, domain)
     found.servers = servers_in(parent, found, domain)
     return found
@@ -143,7 +143,7 @@ function delegation.write(parent, domain, zone, check_zone)
     return
   end
   if above.servers[1] then
-    gate('take the domain from the zone that has it', {
+    gate('approve the delegation change', {
       text = ('The parent zone `%s` lists %s as the name servers of `%s`. If you replace this '
         .. 'delegation, the DNS records on those servers stop resolving.')
         :format(above.name, table.concat(above.servers, ', '), domain),

@@ -182,7 +182,7 @@ function encrypted.verify(c)
     if gap then
       fail {
         ('%s in encrypted/%s.json is empty: the program that generates it failed'):format(gap, name),
-        hint = ('rm %s; then runbook resume --rerun "make the secrets of"'):format(file),
+        hint = ('rm %s; then runbook resume --rerun "generate secrets"'):format(file),
         exit = 12,
       }
     end

@@ -66,7 +66,7 @@ end
 --- @param p table parameters
 --- @return table { core, client, others }: the last for clients by each other region in which they are to run
 function images.locate(account, owner, p)
-  local located = each('look for the image of', { 'core', 'client' }, function(kind)
+  local located = each('find AMIs', { 'core', 'client' }, function(kind)
     return locate(account, owner, p, kind, p.region)
   end)
   local others = {}
@@ -75,7 +75,7 @@ function images.locate(account, owner, p)
   end
   return {
     core = located.core, client = located.client,
-    others = each('look for the image of clients in', names.of(others), function(region)
+    others = each('find regional client AMIs', names.of(others), function(region)
       return locate(account, owner, p, 'client', region)
     end),
   }
@@ -113,14 +113,14 @@ function images.get(account, owner, p, located, bucket)
   local got = {}
   for _, kind in ipairs { 'core', 'client' } do
     local found = located[kind]
-    got[kind] = found.image or found.snapshots and step('copy the image of ' .. kind, { timeout = '6h' }, function()
+    got[kind] = found.image or found.snapshots and step(('copy the %s AMI'):format(kind), { timeout = '6h' }, function()
       return copy(account, owner, p, kind, found.snapshots, p.region)
-    end) or group('image of ' .. kind, function()
+    end) or group(('create the %s AMI'):format(kind), function()
       return built_image.make(account, p, kind, bucket)
     end)
   end
   local regions = names.of(located.others)
-  local others = each('copy the image of clients to', regions, { timeout = '6h', jobs = 16 }, function(region)
+  local others = each('copy the client AMI to other regions', regions, { timeout = '6h', jobs = 16 }, function(region)
     local found = located.others[region]
     return found.image or found.snapshots and copy(account, owner, p, 'client', found.snapshots, region)
       or account:copy_image(got.client, { from = p.region, region = region, name = name_of('client', got.client) }).id

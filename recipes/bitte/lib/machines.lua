@@ -87,7 +87,7 @@ end
 --- @param list table[]
 function machines.wait_for_ssh(c, list)
   local known = c.folder .. '/secrets/known_hosts'
-  step('say how ssh gets into the machines', function()
+  step('write the ssh configuration', function()
     local path = process.run({ 'realpath', '--', c.folder .. '/secrets', reads = true }).text
     fs.write(c.folder .. '/secrets/ssh_config', SSH_CONFIG:format(path, path, c.name))
   end)
@@ -128,7 +128,7 @@ end
 --- @param list table[]
 --- @return table[]
 function machines.find_new(list)
-  local are_new = step('see which machines are new', function()
+  local are_new = step('list new machines', function()
     local found = {}
     for _, machine in ipairs(list) do
       found[machine.name] = is_new(machine)
@@ -196,7 +196,7 @@ function machines.bitte_rebuild(c, list)
       folder = c.folder, link = ('%s/.terraform/runbook/%s'):format(c.folder, name),
     })
   end)
-  each('set up', names, { jobs = math.max(#names, 1), timeout = '1h', on_replay = 'repeat' }, function(name)
+  each('switch the configuration', names, { jobs = math.max(#names, 1), timeout = '1h', on_replay = 'repeat' }, function(name)
     switch(c, by_name[name], systems[name])
   end)
 end

@@ -14,7 +14,7 @@ local FAILED = 4 -- the status of a member of consul that does not answer
 --- @param c bitte.Cluster
 --- @return string secret
 function proof.read_consul_token(c)
-  return step('read the token of consul', function()
+  return step('read the consul token', function()
     return sops.decrypt(c.folder .. '/encrypted/consul-core.json', { env = c.env() }).acl.tokens.master
   end)
 end
@@ -33,10 +33,10 @@ function proof.wait_until_healthy(c, servers, at, clients, management, find_prob
     return found == wanted
   end
   local ca_file = c.folder .. '/secrets/ca.pem'
-  local token = step('read the token of nomad', function()
+  local token = step('read the nomad token', function()
     return servers[1].host:run({ 'cat', '/var/lib/nomad/bootstrap.token', reads = true, keep = 'nomad token' }).text
   end)
-  wait_until('the cluster is whole', { timeout = '20m', every = '10s', why = function() return reason end }, function()
+  wait_until('wait for a healthy cluster', { timeout = '20m', every = '10s', why = function() return reason end }, function()
     for _, server in ipairs(servers) do
       local unit = services.missing(server)[1]
       if unit then
@@ -69,7 +69,7 @@ function proof.wait_until_healthy(c, servers, at, clients, management, find_prob
       ready = ready + (node.Status == 'ready' and 1 or 0)
     end
     return is('voting consul servers', #health.peers, #servers)
-      and is('consul has a leader', health.leader ~= '', true)
+      and is('wait for a consul leader', health.leader ~= '', true)
       and is('failed consul servers', failed, 0)
       and is('vault', vault_state, 'active')
       and is('nomad servers', #ask '/v1/status/peers', #servers)

@@ -26,7 +26,7 @@ end
 --- @param account aws.Account
 --- @param core_nodes integer
 function quotas.check(account, core_nodes)
-  step('see whether AWS allows enough machines', function()
+  step('check EC2 quotas', function()
     local needed, allowed = needs_of(core_nodes), limits_of(account)
     for _, quota in ipairs {
       { 'addresses', 'L-0263D0A3', 'the servers need %d public addresses' },

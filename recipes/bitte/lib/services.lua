@@ -49,7 +49,7 @@ local STALLED_POLLS = 30 -- five minutes
 --- @param servers table[]
 function services.wait(servers)
   local reason, fewest, stalled = nil, math.huge, 0
-  wait_until('the servers work', { timeout = '30m', every = '10s', why = function() return reason end }, function()
+  wait_until('wait for healthy servers', { timeout = '30m', every = '10s', why = function() return reason end }, function()
     local first, count = nil, 0
     for _, machine in ipairs(servers) do
       local missing = services.missing(machine)
@@ -187,7 +187,7 @@ end
 --- @param failed table[] as failed() returns them
 --- @param servers table[]
 function services.restart(failed, servers)
-  local is_led = step('see whether consul has a leader', function()
+  local is_led = step('check the consul leader', function()
     return has_leader(servers)
   end)
   local function restart(one)
@@ -210,7 +210,7 @@ function services.restart(failed, servers)
       if not is_up then
         log(problem.message) -- the next round looks again
       elseif name == 'consul' then
-        pcall(wait_until, 'consul has a leader', { timeout = '2m', every = '2s' }, function()
+        pcall(wait_until, 'wait for a consul leader', { timeout = '2m', every = '2s' }, function()
           return has_leader(servers)
         end)
       end
@@ -223,7 +223,7 @@ end
 --- @param servers table[]
 --- @return string markdown
 function services.told(failed, servers)
-  return step('read what they said last', function()
+  return step('read the service logs', function()
     local text = { 'These services still fail after a restart. Repair them, then confirm this step.' }
     for _, one in ipairs(failed) do
       local lines = systemd.logs { one.service, host = host_of(servers, one.machine), lines = 5 }

@@ -91,7 +91,7 @@ end
 --- @param c bitte.Repository
 --- @param backend bitte.Backend
 function workspaces.confirm_backend(c, backend)
-  local before = step('see where terraform has kept its state', function()
+  local before = step('read the previous backend', function()
     return state.get(place_key(c)) or backend.place
   end)
   if before == backend.place then
@@ -100,7 +100,7 @@ function workspaces.confirm_backend(c, backend)
   local text = 'The terraform state of %s is in `%s`, but this run would use `%s`. Approve only if you have moved the '
     .. 'state there; otherwise terraform creates a second cluster. To keep the backend, run `runbook cancel @last`, '
     .. 'and start a new run with the `backend`, `state_url` and `organization` parameters of the previous run.'
-  gate('look for the state in another place', { text = text:format(c.name, before, backend.place) })
+  gate('approve the backend change', { text = text:format(c.name, before, backend.place) })
 end
 
 --- Records the backend for `confirm_backend` in later runs. Call it in a step.

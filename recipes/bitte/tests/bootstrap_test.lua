@@ -205,7 +205,7 @@ test('a key pair that is in use may have any name', function()
   options.files['infra-ops/secrets/nix-public-key-file'] = '-0:public'
   options.files['infra-ops/encrypted/nix-public-key-file'] = '-0:public'
   local run = test.run('../bootstrap.lua', options)
-  test.equal(run.error.path, 'see what nix makes of it') -- which is another cluster
+  test.equal(run.error.path, 'evaluate the flake') -- which is another cluster
 end)
 
 test('a newer bitte is refused before anything is made', function()
@@ -232,8 +232,8 @@ test('a run that would look for the state elsewhere, and make the cluster again,
   run:cancel()
   options.params.state_url = 'https://ada:correct-horse@state.example.org/'
   run = test.run('../bootstrap.lua', { after = run, params = options.params, answers = {} })
-  test.equal(run.error.path, 'look for the state in another place')
-  run:resume { answers = { ['look for the state in another place'] = true, ['approve network'] = true } }
+  test.equal(run.error.path, 'approve the backend change')
+  run:resume { answers = { ['approve the backend change'] = true, ['approve network'] = true } }
   test.equal(run.error.path, 'approve core')
 end)
 
@@ -283,9 +283,9 @@ test('a person makes the login of the pages, which is kept encrypted, and nobody
   local options = bitte.bootstrap { repository = bitte.repository { pages = true } }
   options.answers = { ['approve the repository'] = true }
   local run = test.run('../bootstrap.lua', options)
-  test.equal(run.error.path, 'make the login of the pages at Google')
+  test.equal(run.error.path, 'create a Google OAuth client')
   local login = { client_id = '1-a.apps.googleusercontent.com', client_secret = 'correct-horse' }
-  run:resume { answers = { ['make the login of the pages at Google'] = login } }
+  run:resume { answers = { ['create a Google OAuth client'] = login } }
   local written = json.decode(read(run, 'encrypted/oauth-secrets'))
   test.equal({ written:gsub('derived%-%x+', 'derived') }, {
     'OAUTH2_PROXY_CLIENT_ID=1-a.apps.googleusercontent.com\nOAUTH2_PROXY_CLIENT_SECRET=[secret terraform_token]\n'
@@ -364,7 +364,7 @@ test('a switch whose activation script fails is reported, and not marked as done
   local machines = options.calls[5]
   local run_there = machines['ssh.run']
   machines['ssh.run'] = function(call)
-    local is_affected, result = (call.step or ''):find '^certificates on core%-1/set up', run_there(call)
+    local is_affected, result = (call.step or ''):find '^certificates on core%-1/switch the configuration', run_there(call)
     assert(not (is_affected and call.list[1] == 'ln'), 'the switch was marked as done')
     return is_affected and call.list[2] == 'switch' and { code = 2 } or result
   end

@@ -96,7 +96,7 @@ end)
 test('a vault without an active server fails the final check', function()
   local options = bitte.bootstrap()
   options.calls[6]['vault.health'] = function(call)
-    return { state = 'standby', leader = call.step == 'the cluster is whole' and '' or 'https://172.16.1.10:8200' }
+    return { state = 'standby', leader = call.step == 'wait for a healthy cluster' and '' or 'https://172.16.1.10:8200' }
   end
-  test.equal(test.run('../bootstrap.lua', options).error.path, 'the cluster is whole')
+  test.equal(test.run('../bootstrap.lua', options).error.path, 'wait for a healthy cluster')
 end)

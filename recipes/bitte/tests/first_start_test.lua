@@ -46,7 +46,7 @@ test('servers that run without Consul ACLs are switched, also by a new run', fun
   run:cancel()
   run = run_again(run, options)
   test.equal(run.status, 'ok')
-  assert(run.steps['enable the Consul ACLs/set up/core-3'])
+  assert(run.steps['enable the Consul ACLs/switch the configuration/core-3'])
 end)
 
 test('a cluster whose servers have ACLs does not need the setting', function()
@@ -62,8 +62,8 @@ test('the other machines start after Vault, and a missing public certificate is 
   options.calls[6]['vault.list'] = {}
   local run, is_vault_ready = test.run('../bootstrap.lua', options), false
   for _, call in ipairs(run.calls) do
-    is_vault_ready = is_vault_ready or call.step == 'keep the root token of vault'
-    assert(is_vault_ready or not (call.step or ''):find 'set up/monitoring', 'monitoring was switched too early')
+    is_vault_ready = is_vault_ready or call.step == 'save the vault root token'
+    assert(is_vault_ready or not (call.step or ''):find 'switch the configuration/monitoring', 'monitoring was switched too early')
   end
   test.equal(run.status, 'ok')
   assert(table.concat(run.log, '\n'):find 'Vault has no public certificate.*vault kv put')

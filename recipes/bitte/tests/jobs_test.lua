@@ -184,7 +184,7 @@ end)
 
 test('a failure of cue stops the run if the job is found nowhere else, and a resume tries again', function()
   local run = test.run('../jobs.lua', break_cue(world { job = 'staging/play' }))
-  test.equal({ run.status, run.error.path }, { 'failed', 'look for jobs' })
+  test.equal({ run.status, run.error.path }, { 'failed', 'list jobs' })
   assert(run.error.message:find 'has no job staging/play outside cue, and cue failed', run.error.message)
   assert(run.error.hint:find 'Other jobs: api, web%.', run.error.hint)
   test.equal(run:resume({ calls = world({}).calls }).status, 'ok')

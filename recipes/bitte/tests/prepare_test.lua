@@ -120,7 +120,7 @@ test('a domain that another zone serves is taken only with consent', function()
   local old = { Name = 'infra.example.com.', Type = 'NS', ResourceRecords = { { Value = 'ns-9.example.net.' } } }
   world.state().records['infra.example.com'] = old
   local asked = options(world)
-  asked.answers = { ['take the domain from the zone that has it'] = false }
+  asked.answers = { ['approve the delegation change'] = false }
   test.equal(test.run('../prepare.lua', asked).status, 'failed')
   test.equal(world.state().records['infra.example.com'], old)
 end)
@@ -254,7 +254,7 @@ test('the domain is not delegated to a zone that was deleted while the run waite
   local run = test.run('../prepare.lua', options(world))
   test.equal(run.status, 'waiting')
   world.state().zones['infra.example.com'] = nil
-  run:resume { answers = { ['take the domain from the zone that has it'] = true } }
+  run:resume { answers = { ['approve the delegation change'] = true } }
   test.equal({ run.error.message, world.state().records['infra.example.com'] },
     { 'the hosted zone ZOURS of infra.example.com was deleted during this run', old_record })
 end)

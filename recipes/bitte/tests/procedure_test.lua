@@ -5,7 +5,7 @@ local test = require 'test'
 local function run_generation_c()
   local options = bitte.bootstrap { repository = bitte.repository { backend = 'http', pages = true } }
   options.params.state_url = 'https://state.example.org'
-  options.answers['make the login of the pages at Google'] = { client_id = '1-a', client_secret = 'correct-horse' }
+  options.answers['create a Google OAuth client'] = { client_id = '1-a', client_secret = 'correct-horse' }
   local run = test.run('../bootstrap.lua', options)
   test.equal(run.status, 'ok')
   return run
@@ -15,9 +15,9 @@ test('in generation C the token wait is disabled for the first start, and then r
   local run = run_generation_c()
   local written, removed = 0, 0
   for _, call in ipairs(run.calls) do
-    if call.name == 'ssh.write' and call.step == 'let consul and vault start without each other' then
+    if call.name == 'ssh.write' and call.step == 'disable the token wait' then
       written = written + 1
-    elseif call.step == 'have them wait for each other again' and call.options.list[1] == 'rm' then
+    elseif call.step == 'restore the token wait' and call.options.list[1] == 'rm' then
       removed = removed + 1
     end
   end

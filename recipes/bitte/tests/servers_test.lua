@@ -96,7 +96,7 @@ test('a missing or rejected token stops the run before a replaced core-1 is swit
   fs.write(folder .. SAVED_NOMAD_FILE, '{"token":"another-token"}')
   function cluster.respond(_, url) return url:find 'acl/tokens' and '403' end
   assert(run:resume().error.message:find('(core-2: HTTP 403, core-3: HTTP 403)', 1, true), run.error.message)
-  test.equal({ run.exit, restored_files(run), run.steps['set up/core-1'] }, { 12, {} })
+  test.equal({ run.exit, restored_files(run), run.steps['switch the configuration/core-1'] }, { 12, {} })
 
   function cluster.respond(host, url) return host == CORE_2 and url:find 'acl/tokens' and '500' end
   test.equal(run:resume().status, 'ok')

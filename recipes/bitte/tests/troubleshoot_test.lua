@@ -48,7 +48,7 @@ end)
 test('what fails three times is shown to a person', function()
   local ended, restarted, options = run { ['vault 198.51.0.10'] = 9 }
   test.equal({ ended.status, #restarted }, { 'waiting', 3 })
-  options.answers['help the services'] = true
+  options.answers['repair the services manually'] = true
   test.equal(ended:resume(options).error.message, 'the services are still not running')
 end)
 

@@ -219,7 +219,7 @@ test('the makefile of a skeleton behind a login replaces the key pair, and the r
   await site.must('make secrets/nix-public-key-file', site.ours);
   assert.notEqual(readFileSync(key, 'utf8'), before);
 
-  run = session(site, 'resume', '@last', '--rerun', 'make the key pair of the nix cache, once', '--until', 'plan network', '--allow-unknown-step');
+  run = session(site, 'resume', '@last', '--rerun', 'generate the nix cache key', '--until', 'plan network', '--allow-unknown-step');
   await run.ended;
   assert.equal(readFileSync(key, 'utf8'), before, run.output);
   assert.doesNotMatch(run.output, / FAIL /);

@@ -18,7 +18,7 @@ export const google = { client_id: '1-a.apps.googleusercontent.com', client_secr
 /// Flags that approve every gate and enter the OAuth client.
 export const answers = [
   ...gates.flatMap((name) => ['--approve', name]),
-  ...Object.entries(google).flatMap((pair) => ['--answer', `make the login of the pages at Google.${pair.join('=')}`]),
+  ...Object.entries(google).flatMap((pair) => ['--answer', `create a Google OAuth client.${pair.join('=')}`]),
 ];
 
 /// An AWS account with a key, images and two admins, and a skeleton that belongs to others.

@@ -120,7 +120,7 @@ test('the gate of the repository keeps its question and its approval after an up
 
     installation.installCurrent();
     const after = await runbook('resume', '@last');
-    const next = isApproved ? ['make the login of the pages at Google'] : [];
+    const next = isApproved ? ['create a Google OAuth client'] : [];
     assert.deepEqual([after.exit, opened(after.events).map((event) => event.step)], [10, next], after.stderr);
   }
 });
