@@ -152,8 +152,8 @@ local function find()
     cue_error.hint = ('if cue defines the job, fix that error, then runbook resume. Other jobs: %s. To create a new '
       .. 'job, run: runbook cancel @last; then start a new run with -p template=FILE'):format(others)
     error(cue_error, 0)
-  elseif cue_error then
-    log('warning: jobs defined in cue are left out, because cue failed: ' .. cue_error.message)
+  elseif cue_error and not p.job then
+    log('no job of cue is available, because cue failed: ' .. cue_error.message)
   end
   return found
 end
@@ -174,9 +174,19 @@ local function push_images(attribute)
   end
 end
 
+local function render_template()
+  local values = { name = p.job }
+  for name, value in pairs(p.values) do
+    values[name] = value
+  end
+  return template.render_file(p.template, values)
+end
+
 local job = step('render', { timeout = '3h' }, function()
   local one = found[p.job]
-  if one and (p.template or next(p.values)) then
+  if one and one.file and p.template and fs.read(one.file) == render_template() then
+    return one -- an earlier run has created it
+  elseif one and (p.template or next(p.values)) then
     fail {
       ('%s already has the job %s; a template can only create new jobs'):format(p.folder, p.job), final = true,
       hint = ('edit %s, then run the recipe without the template and values '
@@ -203,12 +213,8 @@ local job = step('render', { timeout = '3h' }, function()
       exit = 2, final = true,
     }
   end
-  local values = { name = p.job }
-  for name, value in pairs(p.values) do
-    values[name] = value
-  end
   local path = ('%s/jobs/%s.nomad.hcl'):format(p.folder, p.job)
-  fs.write(path, template.render_file(p.template, values), { parents = true })
+  fs.write(path, render_template(), { parents = true })
   return { file = path }
 end)
 job.variables = step('read the variables', function()

@@ -69,8 +69,7 @@ local account = aws.account { profile = p.profile, region = p.region, id = p.acc
 local parent = p.parent_profile and aws.account { profile = p.parent_profile, region = p.region }
 local owner = p.image_profile and aws.account { profile = p.image_profile, region = p.image_region } or account
 
-log('warning: this recipe has never run on real AWS. Its KMS key, bucket, hosted zone and images cost money. See '
-  .. '"Status" in the README of recipes/bitte')
+log 'this recipe has never run on real AWS; its KMS key, bucket, hosted zone and images cost money'
 
 -- Check the availability zones, quotas, images and parent zone before anything is created.
 local USABLE = {
@@ -93,6 +92,7 @@ each('check availability zones', names.of(regions), function(region)
 end)
 
 quotas.check(account, tonumber(p.core_nodes))
+step('check for removed admins', function() admins.check_removed(account, p) end)
 local located = images.locate(account, owner, p)
 if parent then
   step('check the parent zone', function() delegation.check_parent(parent, domain) end)
@@ -108,7 +108,7 @@ end
 local bucket = step('create the S3 bucket', function()
   return account:bucket(p.bucket or ('%s-%s'):format(p.cluster, account.id))
 end)
-local key = step('create the KMS key', { retry = { attempts = 12, max = '15s' } }, function() -- IAM shows new users late
+local key = step('create the KMS key', { retry = { attempts = 12, max = '15s' } }, function() -- KMS sees new users late
   return account:key('alias/bitte-' .. p.cluster, {
     description = 'bitte ' .. p.cluster, policy = key_policy.of(account, people, p.role),
   })

@@ -3,6 +3,8 @@
 local data = require 'data'
 local fs = require 'fs'
 local git_ignore = require 'git_ignore'
+local json = require 'json'
+local key_policy = require 'key_policy'
 local state = require 'state'
 
 local admins = {}
@@ -61,17 +63,51 @@ local function file_of(p, user)
   return ('%s/%s/%s.credentials'):format(p.keys, p.cluster, user)
 end
 
---- Warns about members of the group who are not among the admins. They may belong to another cluster, so they stay.
-local function report_other_members(members, p)
-  local is_admin = {}
+--- The users and roles that the policy of the cluster's KMS key names. These include the admins of the last run.
+--- @return table<string, boolean> by ARN
+local function read_key_users(account, cluster)
+  local key = account:call({
+    'kms', 'describe-key', input = { KeyId = 'alias/bitte-' .. cluster }, reads = true,
+    missing = { 'NotFoundException' },
+  }).value
+  local policy = key and account:call({
+    'kms', 'get-key-policy', input = { KeyId = key.KeyMetadata.KeyId, PolicyName = 'default' }, reads = true,
+  }).value.Policy
+  local users = {}
+  for _, statement in ipairs(policy and json.decode(policy).Statement or {}) do
+    local principals = statement.Sid == key_policy.ADMINS and statement.Principal.AWS or {}
+    for _, arn in ipairs(type(principals) == 'table' and principals or { principals }) do
+      users[arn] = true
+    end
+  end
+  return users
+end
+
+--- Fails if a former admin of the cluster is still in the group. Other members may belong to another cluster. Call it
+--- in a step.
+--- @param account aws.Account
+--- @param p table parameters cluster, admins, group, profile
+function admins.check_removed(account, p)
+  local is_admin, others = {}, {}
   for _, user in ipairs(p.admins) do
     is_admin[user] = true
   end
-  for _, member in ipairs(members) do
+  for _, member in ipairs((find(account, 'get-group', { GroupName = p.group }) or {}).Users or {}) do
     if not is_admin[member.UserName] then
-      log(('warning: %s is not in the admins parameter, but keeps AdministratorAccess. To revoke it, run: aws iam '
-        .. 'remove-user-from-group --profile %s --group-name %s --user-name %s')
-        :format(member.UserName, p.profile, p.group, member.UserName))
+      table.insert(others, member)
+    end
+  end
+  local was_admin = others[1] and read_key_users(account, p.cluster)
+  for _, member in ipairs(others) do
+    if was_admin[member.Arn] then
+      fail {
+        ('%s is no longer one of the admins, but keeps AdministratorAccess through the group %s')
+          :format(member.UserName, p.group),
+        hint = ('to revoke it, run: aws iam remove-user-from-group --profile %s --group-name %s --user-name %s. If '
+          .. 'another cluster needs that membership, give this cluster its own group with -p group=NAME')
+          :format(p.profile, p.group, member.UserName),
+        exit = 12,
+      }
     end
   end
 end
@@ -82,10 +118,7 @@ end
 --- @return table<string, string> their ARNs by name
 function admins.make(account, p)
   step('create the IAM admin group', MAKE_MISSING, function()
-    local existing = find(account, 'get-group', { GroupName = p.group })
-    if existing then
-      report_other_members(existing.Users or {}, p)
-    else
+    if not find(account, 'get-group', { GroupName = p.group }) then
       make(account, 'create-group', { GroupName = p.group })
     end
     local policies = look(account, 'list-attached-group-policies', { GroupName = p.group }).AttachedPolicies

@@ -1,7 +1,6 @@
 -- Vault's root token and Nomad's bootstrap token. bitte creates them once and keeps them only on core-1, whose units
 -- need them at every start. Call these functions in a step.
 
-local _, handles = ...
 local crypto = require 'crypto'
 local fs = require 'fs'
 local local_api = require 'local_api'
@@ -47,12 +46,18 @@ local function read_saved(c, token)
   return fs.exists(path) and sops.decrypt(path, { key = token.key, env = c.env() }) or nil
 end
 
+--- @param server table core-1
+--- @return string secret
+function bootstrap_tokens.read_nomad_token(server)
+  return server.host:run({ 'cat', NOMAD.directory .. NOMAD.file, reads = true, keep = 'nomad token' }).text
+end
+
 --- Encrypts Nomad's token into the repository, unless it is already there.
 --- @param c bitte.Cluster
 --- @param server table core-1
 function bootstrap_tokens.save_nomad_token(c, server)
   local saved = read_saved(c, NOMAD)
-  local current = server.host:run({ 'cat', NOMAD.directory .. NOMAD.file, reads = true, keep = 'nomad token' }).text
+  local current = bootstrap_tokens.read_nomad_token(server)
   if not saved or crypto.sha256(saved) ~= crypto.sha256(current) then
     sops.encrypt(c.folder .. '/' .. NOMAD.saved, { [NOMAD.key] = current }, { env = c.env(), kms = c.kms })
   end
@@ -108,12 +113,15 @@ local function restore_token(c, token, server, survivors)
     return
   end
   local message = ("%s lacks %s's token, and %s"):format(server.name, token.program, problem)
-  local advice = ('see "Replacing a machine" in %s; then runbook resume'):format(recipe_file 'README.md')
+  local advice = ('see "Replacing a machine" in %s'):format(recipe_file 'README.md')
   if is_replacement(server, survivors) then
     fail { message, hint = advice, exit = 12 }
-  elseif value then
-    handles.warn(token.program .. ' token',
-      ("%s. Unless this is the cluster's first start, %s --rerun '%s'"):format(message, advice, step_path()))
+  elseif value then -- either the other servers are down, or the token belongs to a deleted cluster
+    fail {
+      message, exit = 12,
+      hint = ('if this cluster has never finished its first start, the token belongs to an earlier cluster: remove '
+        .. '%s/%s. Otherwise, %s'):format(c.folder, token.saved, advice),
+    }
   end
 end
 

@@ -71,6 +71,11 @@ local function build(p, kind)
   if #images.core ~= 1 or #images.client ~= 1 then
     fail { p.bitte .. ' builds its images in an unsupported way', hint = 'to use the default bitte flake, omit the '
       .. 'bitte parameter', final = true }
+  elseif images.core[1].boot_mode == 'uefi' or images.client[1].boot_mode == 'uefi' then
+    fail {
+      p.bitte .. " builds images that boot with UEFI, which bitte's systems do not support",
+      hint = 'to use the default bitte flake, omit the bitte parameter', exit = 12, final = true,
+    }
   end
   return images[kind][1]
 end

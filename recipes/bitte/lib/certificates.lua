@@ -1,10 +1,11 @@
 -- Vault's intermediate CA, and the certificate chain of the machines. Call these functions in a step.
 
+local administrators = require 'administrators'
 local encrypted = require 'encrypted'
+local flakes = require 'flakes'
 local fs = require 'fs'
 local json = require 'json'
 local process = require 'process'
-local repository = require 'repository'
 local sops = require 'sops'
 local vault = require 'vault'
 
@@ -36,17 +37,23 @@ local function has_chain(path, chain)
   return saved:gsub('\n', '') == chain:gsub('\n', '')
 end
 
+--- Logs in to Vault as the present IAM user.
+--- @param c bitte.Cluster
+--- @param address string of Vault, "127.0.0.1:8200"
+--- @return { address: string, ca_file: string, token: string }
+local function log_in(c, address)
+  local url, ca_file = 'https://' .. address, c.folder .. '/secrets/ca.pem'
+  local role = administrators.caller(c.account, c.admins)
+  local token = vault.login('aws', { address = url, ca_file = ca_file, json = { role = role }, env = c.env() })
+  return { address = url, ca_file = ca_file, token = token }
+end
+
 --- `bitte certs`: signs vault's intermediate CA with the root CA, and writes the chain. A signed CA is kept. Vault
 --- generates a new key for each CSR, so an interrupted attempt starts again with a new CSR.
 --- @param c bitte.Cluster
 --- @param address string of vault, "127.0.0.1:8200"
---- @param user string IAM user name, which is also the vault role
-function certificates.bitte_certs(c, address, user)
-  local folder = c.folder .. '/secrets/'
-  local at = { address = 'https://' .. address, ca_file = folder .. 'ca.pem' }
-  at.token = vault.login('aws', {
-    address = at.address, ca_file = at.ca_file, json = { role = user }, env = c.env(),
-  })
+function certificates.sign_intermediate(c, address)
+  local folder, at = c.folder .. '/secrets/', log_in(c, address)
   local function ask(method, path, document)
     return vault.run(method, path, {
       address = at.address, ca_file = at.ca_file, token = at.token, json = document, public = true, idempotent = true,
@@ -88,7 +95,7 @@ function certificates.bitte_certs(c, address, user)
     sops.encrypt(file, own, { env = c.env(), kms = c.kms })
     fs.write(folder .. 'full.pem', full, { mode = '0600' }) -- last: it says that the encrypted one is as new
   end
-  repository.stage(c.folder)
+  flakes.stage(c.folder)
 end
 
 --- Fails unless the current certificate chain is installed on a machine.
@@ -99,10 +106,36 @@ function certificates.check_installed(c, machine)
   if there ~= trimmed(fs.read(c.folder .. '/secrets/full.pem')) then
     fail {
       machine.name .. ' still has the old certificates',
-      hint = ('ssh -F %s/secrets/ssh_config root@%s systemctl restart secret-certs; then runbook resume')
+      hint = ('ssh -F %s/secrets/ssh_config root@%s systemctl restart secret-certs')
         :format(c.folder, machine.ip), exit = 12,
     }
   end
+end
+
+local REQUESTS_CERTIFICATE = 'nodes: nodes ? routing.config.security.acme.certs.routing'
+local PUBLIC_PATH = 'kv/bootstrap/letsencrypt'
+local REPAIR = [[
+to request and store it, run on the machine routing:
+systemctl start acme-routing && cd /var/lib/acme/routing
+export VAULT_ADDR=http://127.0.0.1:8200 VAULT_TOKEN=$(cat /run/keys/vault-token)
+for name in key fullchain cert; do vault kv put %s/$name value=@$name.pem; done]]
+
+--- Fails unless the machine `routing` has stored its certificate in Vault. NixOS tries that only once.
+--- @param c bitte.Cluster
+--- @param address string of Vault, "127.0.0.1:8200"
+function certificates.check_public(c, address)
+  if not flakes.eval(c, 'nodes', REQUESTS_CERTIFICATE) then
+    skip 'no machine stores a certificate in Vault'
+  end
+  for _, name in ipairs(vault.list(PUBLIC_PATH, log_in(c, address))) do
+    if name == 'cert' then
+      return
+    end
+  end
+  fail {
+    ('Vault has no public certificate at %s/cert, so clients cannot log in at vault.%s'):format(PUBLIC_PATH, c.domain),
+    hint = REPAIR:format(PUBLIC_PATH), exit = 12,
+  }
 end
 
 return certificates

@@ -10,24 +10,12 @@ local clusters = {}
 --- @class bitte.Cluster: bitte.Repository
 --- @field domain string
 --- @field account aws.Account
+--- @field admins string[] IAM users
 --- @field kms string ARN of the KMS key
 --- @field env bitte.Environment
 --- @field backend bitte.Backend
---- @field organization string Terraform Cloud organisation
+--- @field organization string Terraform Cloud organization
 --- @field cloud? { token: string } Terraform Cloud credentials, for the remote backend
-
---- Fails unless the key is in the region of the run: bitte puts a cluster where its key is.
---- @param key? string ARN
---- @param region string
-function clusters.check_region(key, region)
-  local its = (key or ''):match '^arn:[%w-]+:kms:([%w-]+):'
-  if its and its ~= region then
-    fail {
-      ('the cluster and its key are in %s, but this run is for %s'):format(its, region),
-      hint = ('start a new run with -p region=%s'):format(its), exit = 2, final = true,
-    }
-  end
-end
 
 --- The environment for terraform, sops, cfssl and the other tools, in the versions of the repository's dev shell. The
 --- dev shell is loaded again in each session.

@@ -1,8 +1,9 @@
 -- Consul's ACLs in generation C. bitte enables them only through a running Vault, which cannot start without them.
+-- Call these functions in a step.
 
-local machines = require 'machines'
+local flakes = require 'flakes'
 local repository = require 'repository'
-local services = require 'services'
+local systemd = require 'systemd'
 
 local consul_acl = {}
 
@@ -14,13 +15,11 @@ local IS_ENABLED = 'consul: (consul.acl.enabled or null) == true || (consul.extr
 
 --- Fails unless the configuration of the servers enables the ACLs.
 --- @param c bitte.Cluster
---- @param next_action string what a resume will do
-local function require_setting(c, next_action)
-  if not repository.eval(c, 'nodes.core-1.config.services.consul', IS_ENABLED) then
+local function require_setting(c)
+  if not flakes.eval(c, 'nodes.core-1.config.services.consul', IS_ENABLED) then
     fail {
       "the cluster's configuration does not enable Consul's ACLs, so Vault and Nomad cannot start",
-      hint = ("add this line to the cluster's default.nix in %s/clusters, before `cluster = {`:\n%s\nthen, to %s, "
-        .. 'run: runbook resume'):format(c.folder, consul_acl.SETTING, next_action),
+      hint = ('add this line to %s, before `cluster = {`:\n%s'):format(repository.cluster_file(c), consul_acl.SETTING),
       exit = 12,
     }
   end
@@ -38,7 +37,7 @@ function consul_acl.check_plan(c, planned, count)
     end
   end
   if created == count then
-    step('check the Consul ACL setting', function() require_setting(c, 'create the servers') end)
+    require_setting(c)
   end
 end
 
@@ -46,39 +45,27 @@ end
 --- @param server table
 --- @return boolean
 local function reports_disabled(server)
-  return server.host:run({
+  local consul = systemd.status { 'consul', host = server.host }
+  return (consul.active or consul.state == 'activating') and server.host:run({
     'curl', '--silent', '--output', '/dev/null', '--write-out', '%{http_code}', '--max-time', '5',
     '--retry', '30', '--retry-delay', '2', '--retry-max-time', '60', '--retry-connrefused',
     'http://127.0.0.1:8500/v1/acl/policies', reads = true, check = false,
   }).text == '401'
 end
 
---- Switches the servers that run without ACLs, once the operator has added the setting.
+--- The servers that run without ACLs, and so have never started Vault. Fails unless a new system would repair them.
 --- @param c bitte.Cluster
 --- @param servers table[]
-function consul_acl.repair(c, servers)
-  local is_disabled = step('check the Consul ACLs of the servers', { on_replay = 'repeat' }, function()
-    local found = {}
-    for _, server in ipairs(servers) do
-      found[server.name] = reports_disabled(server) or nil
-    end
-    if next(found) then
-      require_setting(c, 'switch the servers to it')
-    end
-    return found
-  end)
-  local affected = {}
+--- @return table<string, boolean> by name
+function consul_acl.find_disabled(c, servers)
+  local found = {}
   for _, server in ipairs(servers) do
-    if is_disabled[server.name] then
-      table.insert(affected, server)
-    end
+    found[server.name] = reports_disabled(server) or nil
   end
-  if affected[1] then
-    group('enable the Consul ACLs', function()
-      step('prepare the first start', function() services.disable_token_wait(affected) end)
-      machines.bitte_rebuild(c, affected)
-    end)
+  if next(found) then
+    require_setting(c)
   end
+  return found
 end
 
 return consul_acl

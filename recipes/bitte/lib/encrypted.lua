@@ -3,6 +3,7 @@
 -- lacks is brought back before they run. Call these functions in a step.
 
 local crypto = require 'crypto'
+local flakes = require 'flakes'
 local fs = require 'fs'
 local nix = require 'nix'
 local process = require 'process'
@@ -53,10 +54,9 @@ end
 function encrypted.make_cache_key(c, env)
   local plain, public = c.folder .. '/secrets/', c.folder .. '/encrypted/nix-public-key-file'
   fs.make_directory(c.folder .. '/encrypted')
-  for _, name in ipairs { 'secrets', '.terraform' } do -- there terraform leaves states, and its logins
-    fs.make_directory(('%s/%s'):format(c.folder, name))
-    process.run { 'chmod', '700', ('%s/%s'):format(c.folder, name), idempotent = true }
-  end
+  fs.make_directory(c.folder .. '/secrets')
+  fs.make_directory(c.folder .. '/.terraform')
+  process.run { 'chmod', '700', 'secrets', '.terraform', cwd = c.folder, idempotent = true } -- states and logins
   local is_used = is_kept(c, 'nix-public-key-file')
   local function is_ours()
     return has(plain .. 'nix-secret-key-file') and has(plain .. 'nix-public-key-file')
@@ -70,14 +70,15 @@ function encrypted.make_cache_key(c, env)
     fail {
       "secrets/nix-secret-key-file does not match the cluster's key pair: either the key was regenerated, or this "
         .. 'checkout is a clone without the original key',
-      hint = ('restore %snix-secret-key-file and nix-public-key-file from the checkout that created the cluster, '
-        .. 'then runbook resume'):format(plain), exit = 12,
+      hint = ('restore %snix-secret-key-file and nix-public-key-file from the checkout that created the cluster')
+        :format(plain),
+      exit = 12,
     }
   elseif not is_ours() and has(plain .. 'nix-secret-key-file') then
     fail {
       'secrets/nix-public-key-file, the public key for secrets/nix-secret-key-file, is missing',
       hint = ('nix --extra-experimental-features nix-command key convert-secret-to-public <%snix-secret-key-file '
-        .. '>%snix-public-key-file; then runbook resume'):format(plain, plain), exit = 12,
+        .. '>%snix-public-key-file'):format(plain, plain), exit = 12,
     }
   elseif not is_ours() then
     process.run { 'sh', '-c', NEW_KEY, c.name .. '-0', cwd = plain, env = env(), idempotent = true }
@@ -88,7 +89,7 @@ function encrypted.make_cache_key(c, env)
       ('the key pair of the nix cache is named %s, but %s-0 was expected: BITTE_CLUSTER was not set when the pair '
         .. 'was generated')
         :format(name, c.name),
-      hint = ('delete the key pair with: rm %snix-*-key-file; then runbook resume'):format(plain), exit = 12,
+      hint = ('delete the key pair with: rm %snix-*-key-file'):format(plain), exit = 12,
     }
   end
   fs.copy(plain .. 'nix-public-key-file', public)
@@ -165,7 +166,7 @@ end
 --- @param c bitte.Cluster
 --- @param machine string name
 function encrypted.generate(c, machine)
-  repository.stage(c.folder)
+  flakes.stage(c.folder)
   nix.run {
     ('nixosConfigurations.%s-%s.config.secrets.generateScript'):format(c.name, machine),
     folder = c.folder, env = c.env { IP = '127.0.0.1' }, idempotent = true,
@@ -193,10 +194,10 @@ function encrypted.verify(c)
     fail {
       'encrypted/ca.json, secrets/ca.pem and the server certificate do not belong to the same CA',
       hint = ('to see when the CA was replaced, run: git -C %s log encrypted/ca.json. Restore the older version of '
-        .. 'that file and remove secrets/ca*.pem, then runbook resume'):format(c.folder), exit = 12,
+        .. 'that file and remove secrets/ca*.pem'):format(c.folder), exit = 12,
     }
   end
-  repository.stage(c.folder)
+  flakes.stage(c.folder)
 end
 
 -- Whether any machine runs oauth2_proxy, which protects the monitoring pages.
@@ -211,14 +212,14 @@ The cluster's dashboards use Google sign-in. Create an OAuth client for them:
 %s
 3. Paste the *Client ID* and the *Client secret* that Google shows.
 
-By default, only `iohk.io` accounts can sign in. To allow your domain, add this to the cluster's `default.nix`:
+By default, only `iohk.io` accounts can sign in. To allow your domain, add this to `%s`:
 `services.oauth2_proxy.email.domains = lib.mkForce [ "example.com" ];`]]
 
 --- Whether the cluster needs a Google OAuth client, and encrypted/oauth-secrets is missing.
 --- @param c bitte.Cluster
 --- @return boolean
 function encrypted.needs_oauth_client(c)
-  return not is_kept(c, 'oauth-secrets') and repository.eval(c, 'nodes', USES_OAUTH)
+  return not is_kept(c, 'oauth-secrets') and flakes.eval(c, 'nodes', USES_OAUTH)
 end
 
 --- The options of the manual step in which the operator creates the OAuth client. Does no I/O.
@@ -230,7 +231,7 @@ function encrypted.oauth_question(c)
     addresses[index] = ('   - `https://%s.%s/oauth2/callback`'):format(name, c.domain)
   end
   return {
-    text = GOOGLE:format(table.concat(addresses, '\n')),
+    text = GOOGLE:format(table.concat(addresses, '\n'), repository.cluster_file(c)),
     ask = {
       client_id = param.string { help = '….apps.googleusercontent.com' }, client_secret = param.secret {},
     },
@@ -252,11 +253,18 @@ end
 --- @param c bitte.Cluster
 --- @param server table the first server
 function encrypted.save_root_token(c, server)
-  local found = server.host:run { 'cat', '/var/lib/vault/vault.enc.json', reads = true, check = false }
+  local found = server.host:run { 'cat', '/var/lib/vault/vault.enc.json', reads = true, expect = { 0, 1 } }
   if found.code ~= 0 then
     skip(server.name .. ' has no /var/lib/vault/vault.enc.json: vault was initialised in another way')
   end
   fs.write(c.folder .. '/encrypted/vault.enc.json', found.stdout)
+end
+
+--- Reads Consul's management token.
+--- @param c bitte.Cluster
+--- @return string secret
+function encrypted.read_consul_token(c)
+  return sops.decrypt(c.folder .. '/encrypted/consul-core.json', { env = c.env() }).acl.tokens.master
 end
 
 return encrypted

@@ -9,13 +9,16 @@ local git_ignore = {}
 --- @param lines string[]
 function git_ignore.add(folder, lines)
   local file = folder .. '/.gitignore'
-  local ignored = fs.exists(file) and fs.text(file) or ''
+  local before = fs.exists(file) and fs.text(file) or ''
+  local ignored = before
   for _, line in ipairs(lines) do
     if not ('\n' .. ignored .. '\n'):find('\n' .. line .. '\n', 1, true) then
       ignored = ignored .. (ignored:find '[^\n]$' and '\n' or '') .. line .. '\n'
     end
   end
-  fs.write(file, ignored, { parents = true })
+  if ignored ~= before then
+    fs.write(file, ignored, { parents = true })
+  end
 end
 
 return git_ignore

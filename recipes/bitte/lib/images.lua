@@ -1,7 +1,6 @@
 -- The two images that machines of a cluster begin with: core nodes, and clients, which have ZFS. An image is in one
 -- region, and clients may run in several.
 
-local boot_mode = require 'boot_mode'
 local built_image = require 'built_image'
 local data = require 'data'
 local names = require 'names'
@@ -21,6 +20,35 @@ local function find(account, region, wanted)
   return found and found.Images[1]
 end
 
+--- Fails if an image boots with UEFI. bitte's systems install their boot loader for a BIOS.
+--- @param image { ImageId: string, BootMode?: string } from ec2 describe-images
+--- @param cluster string
+local function check_boot_mode(image, cluster)
+  if image.BootMode == 'uefi' then
+    fail {
+      ("the image %s boots with UEFI, which bitte's systems do not support"):format(image.ImageId),
+      hint = ('to build new images, run: runbook state remove bitte/%s; then run the prepare recipe without core_image '
+        .. "and client_image. In an existing repository, also replace the AMIs in the cluster's default.nix")
+        :format(cluster),
+      exit = 12, final = true,
+    }
+  end
+end
+
+--- Returns an image, or nil if the account cannot see it. Fails if it boots with UEFI. Call it in a step.
+--- @param account aws.Account
+--- @param region string
+--- @param id string
+--- @param cluster string
+--- @return table? image from ec2 describe-images
+function images.find_bootable(account, region, id, cluster)
+  local image = find(account, region, { ImageIds = { id } })
+  if image then
+    check_boot_mode(image, cluster)
+  end
+  return image
+end
+
 --- What the copy of an image is called.
 local function name_of(kind, image)
   return ('bitte %s %s'):format(kind, image)
@@ -35,12 +63,12 @@ local function locate(account, owner, p, kind, region)
     Owners = { 'self' }, Filters = { { Name = 'name', Values = { name_of(kind, known) } } },
   }) or find(account, region, { ImageIds = { known } }))
   if there and there.State == 'available' then
-    boot_mode.check(there, p.cluster)
+    check_boot_mode(there, p.cluster)
     return { image = there.ImageId }
   elseif not image then
     return {}
   end
-  local source = find(owner, p.image_region, { ImageIds = { image } })
+  local source = images.find_bootable(owner, p.image_region, image, p.cluster)
   if source and source.OwnerId == owner.id then
     local snapshots = data.array {}
     for _, disk in ipairs(source.BlockDeviceMappings or {}) do
@@ -113,7 +141,8 @@ function images.get(account, owner, p, located, bucket)
   local got = {}
   for _, kind in ipairs { 'core', 'client' } do
     local found = located[kind]
-    got[kind] = found.image or found.snapshots and step(('copy the %s AMI'):format(kind), { timeout = '6h' }, function()
+    local copy_name = ('copy the %s AMI'):format(kind)
+    got[kind] = found.image or found.snapshots and step(copy_name, { timeout = '6h' }, function()
       return copy(account, owner, p, kind, found.snapshots, p.region)
     end) or group(('create the %s AMI'):format(kind), function()
       return built_image.make(account, p, kind, bucket)

@@ -1,9 +1,8 @@
 -- Decides whether the workspace `consul` is needed. By default it has only the intentions of another project.
 
+local flakes = require 'flakes'
 local fs = require 'fs'
 local json = require 'json'
-local nix = require 'nix'
-local repository = require 'repository'
 local state = require 'state'
 
 local intentions = {}
@@ -36,13 +35,12 @@ end
 --- @param c bitte.Cluster
 --- @return boolean
 function intentions.are_managed(c)
-  local key, folder = ('bitte/%s/intentions'):format(c.name), c.folder .. '/.terraform/runbook/'
+  local key = ('bitte/%s/intentions'):format(c.name)
   if state.get(key) then
     return true
   end
-  local current, previous = folder .. 'intentions.tf.json', folder .. 'consul.tf.json'
-  repository.stage(c.folder)
-  nix.build(('clusters.%s.tf.consul.output'):format(c.name), { folder = c.folder, link = current })
+  flakes.build(c, ('clusters.%s.tf.consul.output'):format(c.name), 'intentions.tf.json')
+  local current, previous = flakes.link(c, 'intentions.tf.json'), flakes.link(c, 'consul.tf.json')
   if has_own_resources(current) or fs.exists(previous) and has_own_resources(previous) then
     state.put(key, true)
     return true

@@ -2,6 +2,9 @@
 
 local key_policy = {}
 
+--- The Sid of the statement that names the admins.
+key_policy.ADMINS = 'Allow access for Key Administrators'
+
 local MANAGE = {
   'kms:Create*', 'kms:Describe*', 'kms:Enable*', 'kms:List*', 'kms:Put*', 'kms:Update*', 'kms:Revoke*', 'kms:Disable*',
   'kms:Get*', 'kms:Delete*', 'kms:TagResource', 'kms:UntagResource', 'kms:ScheduleKeyDeletion', 'kms:CancelKeyDeletion',
@@ -29,7 +32,7 @@ function key_policy.of(account, users, role)
   return {
     -- Without it nobody could correct the others.
     allow('Enable IAM User Permissions', ('arn:aws:iam::%s:root'):format(account.id), 'kms:*'),
-    allow('Allow access for Key Administrators', people, MANAGE),
+    allow(key_policy.ADMINS, people, MANAGE),
     allow('Allow use of the key', people, USE),
     allow('Allow attachment of persistent resources', people, GRANT,
       { Bool = { ['kms:GrantIsForAWSResource'] = 'true' } }),

@@ -14,7 +14,8 @@ end
 
 --- An availability zone for each subnet of the servers, unless the repository specifies them. AWS might otherwise put
 --- all subnets into one, and its failure would take down the quorum.
---- @return table<string, string>
+--- @return table<string, string> zones by subnet
+--- @return string? shortage why the subnets cannot be spread over enough zones
 local function choose_availability_zones(account, resources)
   local subnets, types, zones, counted = names.of(resources.aws_subnet), {}, {}, {}
   for _, machine in pairs(resources.aws_instance or {}) do
@@ -43,15 +44,12 @@ local function choose_availability_zones(account, resources)
       table.insert(zones, zone)
     end
   end
-  if #zones < math.min(#subnets, 3) then
-    log(('AWS offers %s only in these availability zones: '
-      .. '%s'):format(table.concat(types, ' and '), table.concat(zones, ' and ')))
-  end
   local chosen = {}
   for index, name in ipairs(subnets) do
     chosen[name] = zones[(index - 1) % math.max(#zones, 1) + 1]
   end
-  return chosen
+  local shortage = ('AWS offers %s in only %d availability zones'):format(table.concat(types, ' and '), #zones)
+  return chosen, #zones < math.min(#subnets, 3) and shortage or nil
 end
 
 --- Whether AWS makes no launch configurations for the account in a region, as for all that had none in 2024. That is
@@ -119,8 +117,8 @@ end
 --- Sees what AWS wants to be different in a configuration, for the body of a step.
 --- @param account aws.Account
 --- @param configuration table
---- @return table { zones, disks, servers, providers, peering }: the availability zone of each subnet, the root device
----   name for each launch configuration that must become a launch template, and three kinds of corrections.
+--- @return table { zones, zone_shortage, disks, servers, providers, peering }: the availability zone of each subnet,
+---   the root device name for each launch configuration that must become a launch template, and three corrections.
 function overrides.needed(account, configuration)
   local resources, by_region, disks = configuration.resource or {}, {}, {}
   for name, one in pairs(resources.aws_launch_configuration or {}) do
@@ -133,8 +131,9 @@ function overrides.needed(account, configuration)
       'ec2', 'describe-images', region = region, input = { ImageIds = { one.image_id } }, reads = true,
     }).value.Images[1].RootDeviceName or nil
   end
+  local zones, zone_shortage = choose_availability_zones(account, resources)
   return {
-    zones = choose_availability_zones(account, resources), disks = disks, servers = inspect_servers(resources),
+    zones = zones, zone_shortage = zone_shortage, disks = disks, servers = inspect_servers(resources),
     providers = correct_providers(account, configuration.provider), peering = correct_peering_options(resources),
   }
 end

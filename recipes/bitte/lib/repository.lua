@@ -1,5 +1,6 @@
--- The cluster's git repository: creating it from a skeleton, and evaluating its flake. Call these functions in a step.
+-- The cluster's git repository: creating it from a skeleton, or inspecting it. Call these functions in a step.
 
+local flakes = require 'flakes'
 local fs = require 'fs'
 local git = require 'git'
 local git_ignore = require 'git_ignore'
@@ -8,6 +9,7 @@ local names = require 'names'
 local nix = require 'nix'
 local process = require 'process'
 local skeleton = require 'skeleton'
+local state = require 'state'
 
 local repository = {}
 
@@ -41,22 +43,6 @@ local NOT_TAKEN = {
   '.git', '.direnv', '.runbook', '.terraform', 'config.tf.json', 'encrypted', 'jobs', 'result', 'secrets',
 }
 
---- Has nix see the files as they are now.
---- @param folder string
-function repository.stage(folder)
-  git.run { 'add', '--all', folder = folder, idempotent = true }
-end
-
---- What nix makes of an attribute of the cluster, with the files as they are now.
---- @param c table the cluster: name, folder
---- @param attribute string below clusters.NAME
---- @param apply string a function in nix
---- @return any
-function repository.eval(c, attribute, apply)
-  repository.stage(c.folder)
-  return nix.eval(('clusters.%s.%s'):format(c.name, attribute), { folder = c.folder, apply = apply })
-end
-
 -- Workspaces and the kind of state tell the generations apart: the newest has no workspace `network`.
 local KINDS = [[builtins.mapAttrs (name: cluster: {
   workspaces = builtins.attrNames cluster.tf;
@@ -74,7 +60,7 @@ local function inspect_flake(options, name)
   if not found then
     fail {
       ('the flake has the clusters %s; expected %s'):format(table.concat(all, ', '), name or 'exactly one'),
-      hint = 'correct the flake, then runbook resume', exit = 12,
+      hint = 'correct the flake', exit = 12,
     }
   end
   local has = {}
@@ -135,6 +121,23 @@ local function place_of(name)
   return 'clusters/' .. name:gsub('%-', '/', 1)
 end
 
+--- The path of the cluster's default.nix, for messages. Does no I/O.
+--- @param c bitte.Repository
+--- @return string
+function repository.cluster_file(c)
+  return ('%s/%s/default.nix'):format(c.folder, place_of(c.name))
+end
+
+--- The state key of the skeleton from which the repository was created.
+local function skeleton_key(c)
+  return ('bitte/%s/skeleton'):format(c.name)
+end
+
+--- A skeleton's directory or URL, without credentials or a final slash.
+local function describe_skeleton(from)
+  return (from:gsub('//[^/]*@', '//'):gsub('/$', ''))
+end
+
 --- Where a copy says what it was made from, until a person has approved it and nothing of others is left in it.
 local function mark_of(folder)
   return folder .. '/.git/runbook-skeleton.json'
@@ -143,8 +146,9 @@ end
 --- Copies a skeleton without its secrets and jobs, or returns the record of an earlier copy that is not approved yet.
 --- @param c bitte.Repository
 --- @param source table the skeleton's bitte.Flake
+--- @param from? string the skeleton's directory or git URL
 --- @return bitte.Copy
-function repository.copy_skeleton(c, source)
+function repository.copy_skeleton(c, source, from)
   if fs.exists(mark_of(c.folder)) then
     return json.decode(fs.read(mark_of(c.folder)))
   end
@@ -166,10 +170,11 @@ function repository.copy_skeleton(c, source)
   end
   git_ignore.add(part, IGNORED)
   git.run { 'init', '--quiet', folder = part, idempotent = true }
-  repository.stage(part)
+  flakes.stage(part)
   source.tree = git.run({ 'write-tree', folder = part, idempotent = true }).text
   source.old = original.facts
   fs.write(mark_of(part), json.encode(source), { parents = true })
+  state.put(skeleton_key(c), describe_skeleton(assert(from)))
   process.run { 'mv', '-T', part, c.folder, idempotent = true }
   return source
 end
@@ -189,6 +194,31 @@ local function clone(url)
   git.clone(url, CLONE, { password = password ~= '' and password or nil })
 end
 
+--- Fails if the repository was created from another skeleton.
+local function check_skeleton(c, from)
+  local previous = state.get(skeleton_key(c))
+  if from and previous and previous ~= describe_skeleton(from) then
+    fail {
+      ('%s was created from the skeleton %s, and cannot be changed to %s')
+        :format(c.folder, previous, describe_skeleton(from)),
+      hint = 'omit the skeleton, which only a new repository needs', exit = 12, final = true,
+    }
+  end
+end
+
+--- Fails if the cluster has machines, whose CA and gossip keys a new repository would replace.
+local function check_no_machines(c)
+  local key = ('bitte/%s/machines'):format(c.name)
+  if state.get(key) then
+    fail {
+      ('%s already has machines, but its repository is not in %s'):format(c.name, c.folder),
+      hint = ('set -p folder=… to the repository, or clone it there. If you have deleted the cluster, run: runbook '
+        .. 'state remove %s'):format(key),
+      exit = 12, final = true,
+    }
+  end
+end
+
 --- Finds the skeleton for a new repository, and clones it if it is a URL.
 --- @param c bitte.Repository
 --- @param from? string directory or git URL of the skeleton
@@ -196,9 +226,13 @@ end
 --- @return string place the skeleton's directory, c.folder for a copy that is not approved yet, or repository.EXISTS
 function repository.locate(c, from, wanted)
   local is_begun = fs.exists(mark_of(c.folder))
-  if not is_begun and fs.exists(c.folder .. '/flake.nix') then
-    return repository.EXISTS
+  if fs.exists(c.folder .. '/flake.nix') then
+    check_skeleton(c, from)
+    if not is_begun then
+      return repository.EXISTS
+    end
   end
+  check_no_machines(c)
   local missing = {}
   for option, value in pairs {
     skeleton = is_begun or from or false, kms = wanted.kms or false, bucket = wanted.s3Bucket or false,
@@ -241,35 +275,41 @@ function repository.inspect_skeleton(c, place)
   return found
 end
 
---- Inspects the flake of an existing repository. Fails if git tracks files in secrets/.
+--- Makes git ignore the secrets and generated files of an existing repository. Fails if git tracks files in secrets/.
 --- @param c bitte.Repository
---- @return bitte.Flake
-function repository.inspect(c)
+function repository.ignore_secrets(c)
   local tracked = git.run({ 'ls-files', 'secrets', folder = c.folder, reads = true }).text
   if tracked ~= '' then
     fail {
       'git tracks secret files that must stay on this machine: ' .. tracked:gsub('\n', ', '),
       hint = ('every clone of the repository also contains these files. To untrack them, run: git -C %s rm -r '
-        .. '--cached secrets; then runbook resume')
+        .. '--cached secrets')
         :format(c.folder), exit = 12,
     }
   end
   git_ignore.add(c.folder, IGNORED)
-  repository.stage(c.folder)
+end
+
+--- Inspects the flake of an existing repository.
+--- @param c bitte.Repository
+--- @return bitte.Flake
+function repository.inspect(c)
+  flakes.stage(c.folder)
   return inspect_flake({ folder = c.folder }, c.name)
 end
 
 --- Writes the new cluster's settings into the copy. Does so only once, to preserve the operator's later edits.
 --- @param c bitte.Repository
 --- @param copied bitte.Copy
---- @param wanted table as for skeleton.edited, without public_key and client_has_boot_disk
---- @param client_has_boot_disk? boolean
+--- @param wanted table as for skeleton.edited, without public_key and the corrections
+--- @param corrections { client_has_boot_disk: boolean, consul_acl?: string }
 --- @return string[] diff lines of the diff from the skeleton
-function repository.write_cluster(c, copied, wanted, client_has_boot_disk)
+function repository.write_cluster(c, copied, wanted, corrections)
   local mark = fs.exists(mark_of(c.folder)) and json.decode(fs.read(mark_of(c.folder))) or copied
   if not mark.is_edited then
     local settings = {
-      public_key = fs.read(c.folder .. '/encrypted/nix-public-key-file'), client_has_boot_disk = client_has_boot_disk,
+      public_key = fs.read(c.folder .. '/encrypted/nix-public-key-file'),
+      client_has_boot_disk = corrections.client_has_boot_disk, consul_acl = corrections.consul_acl,
     }
     for name, value in pairs(wanted) do
       settings[name] = value
@@ -281,7 +321,7 @@ function repository.write_cluster(c, copied, wanted, client_has_boot_disk)
     mark.is_edited = true
     fs.write(mark_of(c.folder), json.encode(mark))
   end
-  repository.stage(c.folder)
+  flakes.stage(c.folder)
   return git.run({
     'diff', '--cached', '--no-color', '--unified=1', copied.tree, '--', ':!encrypted',
     folder = c.folder, reads = true, decode = 'lines',
@@ -294,8 +334,8 @@ end
 --- @return { text: string, show: table }
 function repository.review(c, diff)
   local text = ('Review the changes to the skeleton. Before you approve, you can edit the files '
-    .. 'in `%s`, for example to resize the auto scaling groups. To use other parameters, run `runbook cancel '
-    .. '@last`, remove `%s`, and start a new run.'):format(c.folder, c.folder)
+    .. 'in `%s`, for example to resize the auto scaling groups. To use other parameters, cancel this run, '
+    .. 'remove `%s`, and start a new run.'):format(c.folder, c.folder)
   return { text = text, show = { changes = table.concat(diff, '\n') } }
 end
 
@@ -309,70 +349,10 @@ function repository.check_leftovers(c, copied, wanted)
     fail {
       "the repository still refers to resources that belong to the template repository's owners:\n"
         .. table.concat(found, '\n'),
-      hint = ('change these lines in %s, then runbook resume'):format(c.folder), exit = 12,
+      hint = ('change these lines in %s'):format(c.folder), exit = 12,
     }
   end
   fs.remove(mark_of(c.folder))
-end
-
--- What nix makes of the cluster.
-local FACTS = [[cluster: {
-  inherit (cluster) name domain kms s3Bucket adminNames;
-  machines = builtins.mapAttrs (name: machine: machine.privateIP) cluster.instances;
-  clients = builtins.foldl' (sum: group: builtins.seq group.ami (sum + group.desiredCapacity)) 0
-    (builtins.attrValues cluster.autoscalingGroups);
-}]]
-
---- What nix makes of the cluster. Fails where clients are to run in a region that has no image of them.
-local function facts_of(c)
-  local is_seen, found = pcall(repository.eval, c, 'proto.config.cluster', FACTS)
-  if is_seen then
-    return found
-  end
-  local said = table.concat((found.detail or {}).lines or {}, '\n')
-  local region = said:match "attribute '(%l%l%-%l+%-%d)' missing" or said:match 'Client AMI is copied to ([%l%d-]+)'
-  if not region then
-    error(found, 0)
-  end
-  fail {
-    ('clients are configured in %s, but no client image is set for that region'):format(region),
-    hint = ('run the prepare recipe again with -p regions=%s, which copies the image and prints its ID. Add the ID to '
-      .. 'amis = { … } in %s/%s/default.nix, then runbook '
-      .. 'resume %s'):format(region, c.folder, place_of(c.name), run_id()), exit = 12,
-  }
-end
-
---- Evaluates the cluster with nix, and fails unless it matches the parameters.
---- @param c bitte.Repository
---- @param wanted table settings from the parameters; one that is nil is not compared
---- @return { kms: string, clients: integer, machines: string[] } evaluated KMS key, client count and machine names
-function repository.evaluate(c, wanted)
-  local found, wrong = facts_of(c), {}
-  for _, name in ipairs { 'name', 'domain', 'kms', 's3Bucket', 'adminNames' } do
-    local is, should = skeleton.to_nix(found[name]), skeleton.to_nix(wanted[name])
-    if wanted[name] ~= nil and is ~= should then
-      wrong[#wrong + 1] = ('%s is %s, not %s'):format(name, is, should)
-    end
-  end
-  local servers, owners = 0, {}
-  for name, address in pairs(found.machines) do
-    servers = servers + (name:find '^core%-%d+$' and 1 or 0)
-    if owners[address] then
-      wrong[#wrong + 1] = ('%s and %s both have the address %s'):format(owners[address], name, address)
-    end
-    owners[address] = name
-  end
-  if servers ~= wanted.core_nodes then
-    wrong[#wrong + 1] = ('it has %d core nodes, not %d'):format(servers, wanted.core_nodes)
-  end
-  if wrong[1] then
-    table.sort(wrong)
-    fail {
-      'the cluster configuration, as evaluated by nix, does not match the parameters: ' .. table.concat(wrong, '; '),
-      hint = ('correct %s/%s/default.nix, then runbook resume'):format(c.folder, place_of(c.name)), exit = 12,
-    }
-  end
-  return { kms = found.kms, clients = found.clients, machines = names.of(found.machines) }
 end
 
 return repository

@@ -44,12 +44,13 @@ end
 -- At the first start, bitte's units fail and retry for about four minutes by design.
 local STALLED_POLLS = 30 -- five minutes
 
---- Waits until all services of the servers run, and the first server has set up vault and nomad. Recommends the
---- troubleshoot recipe if no further service has started for several minutes.
+--- Returns a check for a wait: whether all services of the servers run, and the first server has set up Vault and
+--- Nomad. Its reason recommends the troubleshoot recipe if no further service has started for several minutes.
 --- @param servers table[]
-function services.wait(servers)
-  local reason, fewest, stalled = nil, math.huge, 0
-  wait_until('wait for healthy servers', { timeout = '30m', every = '10s', why = function() return reason end }, function()
+--- @return fun(): boolean, string?
+function services.watch(servers)
+  local fewest, stalled = math.huge, 0
+  return function()
     local first, count = nil, 0
     for _, machine in ipairs(servers) do
       local missing = services.missing(machine)
@@ -58,41 +59,38 @@ function services.wait(servers)
     stalled = count < fewest and 0 or stalled + 1
     fewest = math.min(fewest, count)
     if first then
-      reason = ('%s on %s is %s'):format(first.service, first.machine, first.state)
-      if first.needs_help and stalled >= STALLED_POLLS then
-        reason = reason .. '; in another terminal: ' .. servers[1].troubleshoot
-      end
-      return false
+      local reason = ('%s on %s is %s'):format(first.service, first.machine, first.state)
+      local is_stalled = first.needs_help and stalled >= STALLED_POLLS
+      return false, is_stalled and reason .. '; in another terminal: ' .. servers[1].troubleshoot or reason
     end
     for _, mark in ipairs(MARKS) do
       if servers[1].host:run({ 'test', '-e', mark, reads = true, check = false }).code ~= 0 then
-        reason = ('%s has not written %s yet'):format(servers[1].name, mark)
-        return false
+        return false, ('%s has not written %s yet'):format(servers[1].name, mark)
       end
     end
     return true
-  end)
+  end
 end
 
---- Waits until a server has uploaded the repository, from which clients install themselves. An upload that has failed,
---- or never began, is started: nothing else would do that.
+--- Starts a server's upload of the repository if that has failed or never begun. Call it in a step.
 --- @param server table
-function services.wait_for_upload(server)
-  local status = {}
-  step('see whether ' .. server.name .. ' uploads the repository', { on_replay = 'repeat' }, function()
-    local upload = systemd.status { 's3-upload', host = server.host }
-    local is_new = upload.state == 'inactive' and (upload.invocation == '' or upload.result ~= 'success')
-    if upload.exists and (is_new or upload.state == 'failed') then
-      server.host:run { 'systemctl', 'start', '--no-block', 's3-upload', idempotent = true }
-    end
-  end)
-  wait_until(server.name .. ' has uploaded the repository', {
-    timeout = '15m', why = function() return ('s3-upload is %s (%s)'):format(status.state, status.result) end,
-  }, function()
-    status = systemd.status { 's3-upload', host = server.host }
-    local has_run = status.invocation ~= '' -- one that never ran is inactive, too
-    return not status.exists or has_run and status.state == 'inactive' and status.result == 'success'
-  end)
+function services.start_upload(server)
+  local upload = systemd.status { 's3-upload', host = server.host }
+  local is_new = upload.state == 'inactive' and (upload.invocation == '' or upload.result ~= 'success')
+  if upload.exists and (is_new or upload.state == 'failed') then
+    server.host:run { 'systemctl', 'start', '--no-block', 's3-upload', idempotent = true }
+  end
+end
+
+--- Whether a server has uploaded the repository. Call it in a step.
+--- @param server table
+--- @return boolean
+--- @return string reason
+function services.has_uploaded(server)
+  local upload = systemd.status { 's3-upload', host = server.host }
+  local has_run = upload.invocation ~= '' -- a unit that never ran is inactive too
+  return not upload.exists or has_run and upload.state == 'inactive' and upload.result == 'success',
+    ('s3-upload is %s (%s)'):format(upload.state, upload.result)
 end
 
 -- In generation C of bitte, the ExecStartPost of consul and vault waits for tokens that only a running vault can issue.

@@ -19,11 +19,17 @@ function skeleton.to_nix(value)
     return '[ ' .. table.concat(words, ' ') .. (words[1] and ' ' or '') .. ']'
   end
   for name, item in pairs(value) do
-    words[#words + 1] = ('%s = %s;'):format(name:find '^[%a_][%w_-]*$' and name or skeleton.to_nix(name),
-      skeleton.to_nix(item))
+    words[#words + 1] = ('%s = %s;'):format(skeleton.attribute(name), skeleton.to_nix(item))
   end
   table.sort(words)
   return '{ ' .. table.concat(words, ' ') .. ' }'
+end
+
+--- The name of an attribute as nix writes it.
+--- @param name string
+--- @return string
+function skeleton.attribute(name)
+  return name:find '^[%a_][%w_-]*$' and name or skeleton.to_nix(name)
 end
 
 -- What belongs together in nix: the end of each beginning.

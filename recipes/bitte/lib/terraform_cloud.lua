@@ -1,4 +1,4 @@
--- Terraform Cloud: the organisation that keeps a cluster's state, its members and its workspaces.
+-- Terraform Cloud: the organization that keeps a cluster's state, its members and its workspaces.
 
 local http = require 'http'
 local process = require 'process'
@@ -40,18 +40,20 @@ local function make(path, name, options, document)
   local status = type(made) == 'table' and made.detail and made.detail.status
   if status == 422 and document.type == 'organizations' and not document.attributes.email then
     fail {
-      ('Terraform Cloud requires an e-mail address to create the organisation %s'):format(name),
-      hint = 'runbook cancel @last; then start a new run with -p email=ADDRESS', exit = 12,
+      ('Terraform Cloud requires an e-mail address to create the organization %s'):format(name),
+      hint = 'start a new run with -p email=ADDRESS', exit = 12, final = true,
     }
   elseif status == 422 then
     fail {
       ('Terraform Cloud rejected the name %s: it is taken or invalid'):format(name),
-      hint = 'runbook cancel @last; then start a new run with a different -p organization=NAME', exit = 12,
+      hint = "start a new run with another -p organization=NAME, and set terraformOrganization in the cluster's "
+        .. 'default.nix to it',
+      exit = 12, final = true,
     }
   elseif status == 404 then
     fail {
       'this Terraform Cloud token has no permission to create resources here: a user token is required',
-      hint = 'log in as a user with: terraform login; then runbook resume', exit = 12,
+      hint = 'log in as a user with: terraform login', exit = 12,
     }
   end
   error(made, 0)
@@ -69,29 +71,34 @@ function cloud.token(given)
     local login = found.code == 0 and found.value.credentials[HOST]
     return login and login.token or fail {
       'terraform has no credentials for Terraform Cloud, which stores the state',
-      hint = 'terraform login; then runbook resume', exit = 12,
+      hint = 'terraform login', exit = 12,
     }
   end)
 end
 
---- The organisation of a cluster; made unless it is there.
+--- Creates an organization unless it exists. Call it in a step.
 --- @param name string
---- @param email? string of who gets its mail
+--- @param email? string its contact address
 --- @param options table token
 function cloud.organization(name, email, options)
-  step('make the organisation ' .. name, { on_replay = 'repeat' }, function()
-    return make('/organizations', name, options, {
-      type = 'organizations', attributes = { name = name, email = email },
-    }).id
-  end)
+  local actual = make('/organizations', name, options, {
+    type = 'organizations', attributes = { name = name, email = email },
+  }).attributes.email
+  if email and actual and actual:lower() ~= email:lower() then
+    fail {
+      ('the organization %s exists with the e-mail address %s, not %s'):format(name, actual, email),
+      hint = "change the address in the organization's settings, or cancel this run and omit the email parameter",
+      exit = 12,
+    }
+  end
 end
 
---- Invites people; who is invited already stays so.
---- @param name string of the organisation
---- @param people string[] e-mail addresses
+--- Invites someone to the team `owners`, unless they are already invited. Call it in a step.
+--- @param name string of the organization
+--- @param email string
 --- @param options table token
-function cloud.invite(name, people, options)
-  --- Of a list, which comes in pages, the one whose attribute has this value.
+function cloud.invite(name, email, options)
+  --- Searches a paginated list for the entry whose attribute has this value.
   local function find(list, attribute, value)
     local path = ('/organizations/%s/%s'):format(name, list)
     for _, one in ipairs(ask('get', path, { token = options.token, query = { q = value } }) or {}) do
@@ -100,18 +107,14 @@ function cloud.invite(name, people, options)
       end
     end
   end
-  each('invite', people, { on_replay = 'repeat' }, function(email)
-    if find('organization-memberships', 'email', email) then
-      return 'invited already'
-    end
+  if not find('organization-memberships', 'email', email) then
     ask('post', ('/organizations/%s/organization-memberships'):format(name), options, {
       data = {
         type = 'organization-memberships', attributes = { email = email },
         relationships = { teams = { data = { { type = 'teams', id = find('teams', 'name', 'owners').id } } } },
       },
     })
-    return 'invited'
-  end)
+  end
 end
 
 --- A workspace that only keeps the state: where Terraform Cloud runs terraform itself, it has neither nix nor logins.

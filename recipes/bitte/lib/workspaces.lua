@@ -1,10 +1,9 @@
 -- Terraform's workspaces of a cluster. Each has a configuration that nix makes, and all run in the repository's own
 -- folder, one after another.
 
+local flakes = require 'flakes'
 local fs = require 'fs'
 local json = require 'json'
-local late_edits = require 'late_edits'
-local nix = require 'nix'
 local overrides = require 'overrides'
 local repository = require 'repository'
 local state = require 'state'
@@ -15,7 +14,7 @@ local workspaces = {}
 
 -- The file that nix has made, and that stays the same while a person looks at the plan.
 local function link_of(c, name)
-  return ('%s/.terraform/runbook/%s.tf.json'):format(c.folder, name)
+  return flakes.link(c, name .. '.tf.json')
 end
 
 --- Puts the configuration of a workspace where terraform reads it, with what overrides.needed has found.
@@ -39,6 +38,20 @@ end
 --- @field options fun(workspace: string): table? values for -backend-config
 --- @field env table<string, string> environment variables for terraform
 
+--- Fails if a parameter belongs to another backend, and so would have no effect.
+--- @param p table
+--- @param kind string
+local function check_parameters(p, kind)
+  local unused = p.state_url and p.backend and 'backend'
+    or kind ~= 'remote' and (p.email and 'email' or p.invite[1] and 'invite')
+  if unused then
+    fail {
+      ("the %s parameter has no effect, because terraform's state is in the %s backend"):format(unused, kind),
+      hint = 'omit that parameter', exit = 2, final = true,
+    }
+  end
+end
+
 --- Chooses the backend for terraform's state: that of the parameters, or else that of the repository. Does no I/O.
 --- @param c bitte.Repository
 --- @param p table parameters backend, organization, state_url, state_user, state_password, terraform_token
@@ -55,6 +68,7 @@ function workspaces.choose_backend(c, p, default)
       final = true,
     }
   end
+  check_parameters(p, kind)
   -- Credentials go into the block, because terraform 0.12 does not read them from the environment. Without
   -- -reconfigure, terraform would treat a changed password as another backend.
   local backend = {
@@ -87,23 +101,27 @@ local function place_key(c)
   return ('bitte/%s/terraform'):format(c.name)
 end
 
---- Asks for approval if the last run used another backend: without its state, terraform would create a second cluster.
+--- The location of the state in the last run, or in this one if there was none. Call it in a step.
 --- @param c bitte.Repository
 --- @param backend bitte.Backend
-function workspaces.confirm_backend(c, backend)
-  local before = step('read the previous backend', function()
-    return state.get(place_key(c)) or backend.place
-  end)
-  if before == backend.place then
-    return
-  end
-  local text = 'The terraform state of %s is in `%s`, but this run would use `%s`. Approve only if you have moved the '
-    .. 'state there; otherwise terraform creates a second cluster. To keep the backend, run `runbook cancel @last`, '
-    .. 'and start a new run with the `backend`, `state_url` and `organization` parameters of the previous run.'
-  gate('approve the backend change', { text = text:format(c.name, before, backend.place) })
+--- @return string
+function workspaces.read_backend(c, backend)
+  return state.get(place_key(c)) or backend.place
 end
 
---- Records the backend for `confirm_backend` in later runs. Call it in a step.
+--- The options of the gate for a changed backend.
+--- @param c bitte.Repository
+--- @param previous string the result of `read_backend`
+--- @param backend bitte.Backend
+--- @return { text: string }
+function workspaces.backend_question(c, previous, backend)
+  local text = 'The terraform state of %s is in `%s`, but this run would use `%s`. Approve only if you have moved the '
+    .. 'state there; otherwise terraform creates a second cluster. To keep the backend, cancel this run, and start a '
+    .. 'new one with the `backend`, `state_url` and `organization` parameters of the previous run.'
+  return { text = text:format(c.name, previous, backend.place) }
+end
+
+--- Records the backend for `read_backend` in later runs. Call it in a step.
 --- @param c bitte.Cluster
 function workspaces.save_backend(c)
   state.put(place_key(c), c.backend.place)
@@ -131,55 +149,76 @@ local function keep(infra, machines, state_file)
   end
 end
 
---- Plans a workspace. A resume would use the configuration that is already built, so the hint says how to rebuild it.
-local function plan(infra, name)
-  local is_planned, result = pcall(infra.plan, infra)
-  if is_planned then
-    return result
+--- Builds the configuration of a workspace, and finds the corrections that it needs. Call it in a step.
+--- @param c bitte.Cluster
+--- @param name string
+--- @return { name: string, needed: table } configured
+function workspaces.configure(c, name)
+  flakes.stage(c.folder)
+  flakes.build(c, ('clusters.%s.tf.%s.output'):format(c.name, name), name .. '.tf.json')
+  if c.backend.kind == 'remote' then
+    cloud.workspace(c.organization, ('%s_%s'):format(c.name, name), c.cloud)
   end
-  local after_edit = ('config.tf.json is generated, so after an edit of the repository, run: runbook resume --rerun '
-    .. "'configure %s'"):format(name)
-  result.hint = result.hint and ('%s; %s'):format(result.hint, after_edit) or after_edit
-  error(result, 0)
+  local needed = overrides.needed(c.account, json.decode(fs.read(link_of(c, name))))
+  place(c, name, needed)
+  return { name = name, needed = needed }
 end
 
---- `bitte terraform NAME`: the steps "configure NAME", "plan NAME", "approve NAME" and "apply NAME".
+--- @class bitte.Workspace
+--- @field cluster bitte.Cluster
+--- @field name string
+--- @field needed table the result of overrides.needed
+--- @field terraform terraform.Workspace
+
+--- Declares a configured workspace as a target of the run. Call it outside steps.
 --- @param c bitte.Cluster
---- @param name string workspace
+--- @param configured table the result of `configure`
 --- @param more? table additional environment variables for terraform
---- @param check_plan? fun(planned: table) called outside steps, before the approval
---- @return table? cluster the terraform output `cluster`
-function workspaces.bitte_terraform(c, name, more, check_plan)
-  local needed = step('configure ' .. name, { on_replay = 'repeat' }, function()
-    repository.stage(c.folder)
-    fs.make_directory(link_of(c, name):match '^(.*)/')
-    nix.build(('clusters.%s.tf.%s.output'):format(c.name, name), { folder = c.folder, link = link_of(c, name) })
-    if c.backend.kind == 'remote' then
-      cloud.workspace(c.organization, ('%s_%s'):format(c.name, name), c.cloud)
-    end
-    local found = overrides.needed(c.account, json.decode(fs.read(link_of(c, name))))
-    place(c, name, found)
-    return found
-  end)
-  local infra = terraform.workspace {
-    infrastructure = name, cwd = c.folder, create = true, backend = c.backend.options(name), env = c.env(more),
-    workspace = c.backend.kind == 'remote' and name or nil,
+--- @return bitte.Workspace
+function workspaces.open(c, configured, more)
+  local name = configured.name
+  return {
+    cluster = c, name = name, needed = configured.needed,
+    terraform = terraform.workspace {
+      infrastructure = name, cwd = c.folder, create = true, backend = c.backend.options(name), env = c.env(more),
+      workspace = c.backend.kind == 'remote' and name or nil,
+    },
   }
-  local state_file = (c.backend.options(name) or {}).path
-  local planned = step('plan ' .. name, { timeout = '30m' }, function()
-    keep(infra, place(c, name, needed), state_file)
-    return plan(infra, name)
-  end)
-  if check_plan then
-    check_plan(planned)
+end
+
+--- Makes a workspace the one that terraform finds in the repository's directory.
+--- @param workspace bitte.Workspace
+local function select_workspace(workspace)
+  local c, name = workspace.cluster, workspace.name
+  flakes.depend_on_sources(c.folder)
+  keep(workspace.terraform, place(c, name, workspace.needed), (c.backend.options(name) or {}).path)
+end
+
+--- Plans a workspace. Fails if new subnets would leave the servers in too few availability zones. Call it in a step.
+--- @param workspace bitte.Workspace
+--- @return table plan
+function workspaces.plan(workspace)
+  select_workspace(workspace)
+  local planned, shortage = workspace.terraform:plan(), workspace.needed.zone_shortage
+  for _, change in ipairs(planned.changes) do
+    if shortage and change.action == 'create' and change.address:find '^aws_subnet%.' then
+      fail {
+        shortage .. ', so the servers would not survive the failure of a zone',
+        hint = 'choose another instanceType in ' .. repository.cluster_file(workspace.cluster), exit = 12,
+      }
+    end
   end
-  local approved = infra:approve(planned)
-  return step('apply ' .. name, { timeout = '2h', on_replay = 'repeat' }, function()
-    late_edits.check_plan(c, name, link_of(c, name), not planned.empty)
-    keep(infra, place(c, name, needed), state_file)
-    infra:apply(approved)
-    return infra:output().cluster
-  end)
+  return planned
+end
+
+--- Applies an approved plan. Call it in a step.
+--- @param workspace bitte.Workspace
+--- @param approved table
+--- @return table? cluster the terraform output `cluster`
+function workspaces.apply(workspace, approved)
+  select_workspace(workspace)
+  workspace.terraform:apply(approved)
+  return workspace.terraform:output().cluster
 end
 
 return workspaces

@@ -151,7 +151,7 @@ end)
 
 test('the login of terraform is read each time, and others are invited once', function()
   local options, login = bitte.bootstrap(), nil
-  options.answers = {}
+  options.answers = { ['approve the repository'] = true }
   options.params.terraform_token, options.params.invite = nil, 'grace@example.org,eve@example.org'
   local repository = options.calls[3]
   local run_here = repository['process.run']
@@ -162,9 +162,9 @@ test('the login of terraform is read each time, and others are invited once', fu
     return run_here(call)
   end
   local run = test.run('../bootstrap.lua', options)
-  test.equal(run.error.hint, 'terraform login; then runbook resume')
+  test.equal(run.error.hint, 'terraform login')
   login = { ['tfe.example.org'] = { token = 'of-another-host' } }
-  test.equal(run:resume().error.hint, 'terraform login; then runbook resume')
+  test.equal(run:resume().error.hint, 'terraform login')
   login['app.terraform.io'] = { token = 'correct-horse' }
   test.equal(run:resume().status, 'waiting')
   local member = options.calls[2].state()['infra-production/organization-memberships/eve@example.org']
@@ -230,7 +230,7 @@ test('a run that would look for the state elsewhere, and make the cluster again,
   local run = test.run('../bootstrap.lua', options)
   test.equal(run.error.path, 'approve core')
   run:cancel()
-  options.params.state_url = 'https://ada:correct-horse@state.example.org/'
+  options.params.state_url, options.params.email = 'https://ada:correct-horse@state.example.org/', nil
   run = test.run('../bootstrap.lua', { after = run, params = options.params, answers = {} })
   test.equal(run.error.path, 'approve the backend change')
   run:resume { answers = { ['approve the backend change'] = true, ['approve network'] = true } }
@@ -273,7 +273,7 @@ test('the second generation keeps its state where it is told, and an apply that 
   local refused = test.run('../bootstrap.lua', options)
   test.equal(refused.error.message:find 'private server that belongs to bitte\'s developers' ~= nil, true)
   options = bitte.bootstrap { repository = bitte.repository { backend = 'http' } }
-  options.params.state_url = 'https://state.example.org'
+  options.params.state_url, options.params.email = 'https://state.example.org', nil
   options.calls['terraform.apply'] = test.failure('RB3508', '3 of 9 changes were made; the quota is used up')
   local run = test.run('../bootstrap.lua', options)
   test.equal({ run.status, run.error.code, run.error.path }, { 'failed', 'RB3508', 'apply network' })
@@ -302,7 +302,7 @@ test('servers stand in three zones, and clients begin as AWS lets them in a new 
     local run = test.run('../bootstrap.lua', options)
     test.equal({ run.status, options.calls[1].state() }, { 'ok', {} })
     local zones = { ['core-1'] = 'eu-central-1a', ['core-2'] = 'eu-central-1b', ['core-3'] = 'eu-central-1c' }
-    test.equal(run.steps['configure core'].result.zones, zones)
+    test.equal(run.steps['configure core'].result.needed.zones, zones)
     local over, beside = json.decode(read(run, 'runbook_override.tf.json')), json.decode(read(run, 'runbook.tf.json'))
     if is_new then
       local template = beside.resource.aws_launch_template.client
@@ -359,16 +359,19 @@ test('a machine that terraform wants to replace, since its first start failed, i
     'core-2 was tainted; it has been untainted so that terraform does not replace it', 1, true))
 end)
 
-test('a switch whose activation script fails is reported, and not marked as done', function()
-  local options = bitte.bootstrap()
+test('a switch whose activation script fails stops the run before the next machine, and a resume repeats it', function()
+  local options, is_broken = bitte.bootstrap(), true
   local machines = options.calls[5]
   local run_there = machines['ssh.run']
   machines['ssh.run'] = function(call)
-    local is_affected, result = (call.step or ''):find '^certificates on core%-1/switch the configuration', run_there(call)
-    assert(not (is_affected and call.list[1] == 'ln'), 'the switch was marked as done')
-    return is_affected and call.list[2] == 'switch' and { code = 2 } or result
+    local result = run_there(call)
+    local fails = is_broken and call.step == 'rebuild/core-1/switch the configuration' and call.list[2] == 'switch'
+    return fails and { code = 2 } or result
   end
   local run = test.run('../bootstrap.lua', options)
-  test.equal(run.status, 'ok')
-  assert(table.concat(run.log):find 'warning: switch%-to%-configuration exited with 2 on core%-1')
+  test.equal({ run.exit, run.error.message:match 'exited with %d', run.steps['rebuild/core-2'] },
+    { 1, 'exited with 2' })
+  is_broken = false
+  test.equal(run:resume().status, 'ok')
+  assert(not table.concat(run.log):find 'core%-1 is already up to date')
 end)

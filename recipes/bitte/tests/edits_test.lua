@@ -18,16 +18,23 @@ local function edit(run, path, pattern, replacement)
   fs.write(run.folder .. path, (fs.read(run.folder .. path):gsub(pattern, replacement)))
 end
 
-test('edits that do not affect a plan do not stop a resume', function()
-  for _, gate_name in ipairs { 'approve the repository', 'approve core' } do
-    local options = bitte.bootstrap()
-    options.files['old/overlay.nix'] = '{ }\n'
-    local run, resume = run_until(gate_name, options)
-    for _, path in ipairs { CLUSTER_FILE, '/infra-ops/overlay.nix', '/infra-ops/flake.nix', '/infra-ops/.gitignore' } do
-      edit(run, path, '$', '# reviewed\n')
-    end
-    test.equal({ resume().status, run.conflicts }, { 'ok', {} })
+test('edits at the review of the repository do not stop a resume', function()
+  local options = bitte.bootstrap()
+  options.files['old/overlay.nix'] = '{ }\n'
+  local run, resume = run_until('approve the repository', options)
+  for _, path in ipairs { CLUSTER_FILE, '/infra-ops/overlay.nix', '/infra-ops/flake.nix', '/infra-ops/.gitignore' } do
+    edit(run, path, '$', '# reviewed\n')
   end
+  fs.write(run.folder .. '/infra-ops/clusters/infra/production/acme.nix', '{ }\n')
+  test.equal({ resume().status, run.conflicts }, { 'ok', {} })
+end)
+
+test('the edit that the OAuth step asks for does not stop a resume', function()
+  local options = bitte.bootstrap { repository = bitte.repository { pages = true } }
+  local run = test.run('../bootstrap.lua', options)
+  edit(run, CLUSTER_FILE, '$', '# services.oauth2_proxy.email.domains\n')
+  options.answers['create a Google OAuth client'] = { client_id = '1-a', client_secret = 'correct-horse' }
+  test.equal(run:resume({ answers = options.answers }).status, 'ok')
 end)
 
 test('the skeleton may change after it was copied', function()
@@ -41,23 +48,7 @@ test('a plan that lacks an edit is not applied', function()
   local run, resume = run_until('approve core', options)
   edit(run, CLUSTER_FILE, 'monitoring = [^\n]*', '')
   resume()
-  test.equal({ run.exit, options.calls[4].state(), run.error.hint:match 'runbook.*' },
-    { 12, { 'network' }, "runbook resume --rerun 'configure core' --rerun 'plan core' --rerun 'approve core'" })
-end)
-
-test('the final check waits for the corrected number of clients', function()
-  local options, count = bitte.bootstrap(), 8
-  local evaluate = options.calls[3]['nix.eval']
-  options.calls[3]['nix.eval'] = function(call)
-    local result = evaluate(call)
-    if call.apply:find 'desiredCapacity' then
-      result.clients = count
-    end
-    return result
-  end
-  local _, resume = run_until('approve core', options)
-  count = 2
-  test.equal(resume().status, 'ok')
+  test.equal({ run.exit, run.error.code, options.calls[4].state() }, { 11, 'RB1227', { 'network' } })
 end)
 
 test('the final check notices a service that was stopped at the last gate', function()

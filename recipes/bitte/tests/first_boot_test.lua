@@ -13,14 +13,13 @@ local function with_user_data(text)
   return bitte.bootstrap { repository = bitte.repository { user_data = text } }
 end
 
-test('servers start without the default user data, after their Elastic IP and a warning', function()
+test('servers start without the default user data, after their Elastic IP', function()
   local options = bitte.bootstrap()
   options.answers['approve core'] = nil
   local run = test.run('../bootstrap.lua', options)
   local server = json.decode(read(run, 'runbook_override.tf.json')).resource.aws_instance['core-2']
   test.equal(server.user_data, '')
   test.equal(server.provisioner[1]['local-exec'].command, 'true ${aws_eip.core-2.public_ip}')
-  assert(table.concat(run.log, '\n'):find 'never run on real AWS')
 end)
 
 test('custom user data is kept', function()
@@ -28,7 +27,7 @@ test('custom user data is kept', function()
 end)
 
 test('unfinished custom user data stops the run', function()
-  test.equal(test.run('../bootstrap.lua', with_user_data 'exit 1').error.path, 'core-1 is ready')
+  test.equal(test.run('../bootstrap.lua', with_user_data 'exit 1').error.path, 'wait for the first boot')
 end)
 
 test('a second run does not wait for custom user data', function()
@@ -55,19 +54,59 @@ test("the clients' file systems match their image", function()
   end
 end)
 
-test('a UEFI image is reported before the first approval', function()
-  local options = bitte.bootstrap()
-  options.answers = {}
+--- Passes the response of `describe-images` for one AMI through `change`.
+local function change_image(options, id, change)
   local call_aws = options.calls[1]['aws.call']
   options.calls[1]['aws.call'] = function(call)
     local result = call_aws(call)
-    if call.list[2] == 'describe-images' then
-      result.value.Images[1].ImageId, result.value.Images[1].BootMode = call.input.ImageIds[1], 'uefi'
+    if call.list[2] == 'describe-images' and call.input.ImageIds[1] == id then
+      change(result.value.Images)
     end
     return result
   end
-  local said = table.concat(test.run('../bootstrap.lua', options).log, '\n')
-  assert(said:find 'ami%-00000002 boots with UEFI.* runbook state remove bitte/infra%-production', said)
+end
+
+local function make_uefi(images)
+  images[1].ImageId, images[1].BootMode = 'ami-uefi', 'uefi'
+end
+
+test('a UEFI or missing image stops the run before the repository is created', function()
+  for _, id in ipairs { 'ami-00000001', 'ami-00000002' } do
+    for message, change in pairs { ['boots with UEFI'] = make_uefi, ['does not exist'] = table.remove } do
+      local options = bitte.bootstrap()
+      change_image(options, id, change)
+      local run = test.run('../bootstrap.lua', options)
+      test.equal({ run.error.message:match(message), fs.exists(run.folder .. '/infra-ops') }, { message, false })
+    end
+  end
+end)
+
+test('an existing repository may name a deregistered image, but not a UEFI image', function()
+  for path, change in pairs { ['evaluate the flake'] = make_uefi, ['approve network'] = table.remove } do
+    local options = bitte.bootstrap()
+    options.answers = { ['approve the repository'] = true }
+    local run = test.run('../bootstrap.lua', options):cancel()
+    change_image(options, 'ami-00000001', change)
+    run = test.run('../bootstrap.lua', { after = run, params = options.params, answers = {}, calls = options.calls })
+    test.equal(run.error.path, path)
+  end
+end)
+
+test('too few availability zones stop a plan that creates the subnets, and no other', function()
+  for address, path in pairs { ['aws_subnet.core-3'] = 'plan core', ['aws_eip.core-3'] = 'approve core' } do
+    local options = bitte.bootstrap()
+    options.answers['approve core'] = nil
+    local call_aws = options.calls[1]['aws.call']
+    options.calls[1]['aws.call'] = function(call)
+      local result = call_aws(call)
+      table.remove(result.value.InstanceTypeOfferings or {}, 1)
+      return result
+    end
+    options.calls[4]['terraform.plan'] = function(call)
+      return { id = call.workspace, changes = { { action = 'create', address = address } }, lost = {} }
+    end
+    test.equal(test.run('../bootstrap.lua', options).error.path, path)
+  end
 end)
 
 test("the clients' system is in the cache before they are created", function()
@@ -95,8 +134,6 @@ end)
 
 test('a vault without an active server fails the final check', function()
   local options = bitte.bootstrap()
-  options.calls[6]['vault.health'] = function(call)
-    return { state = 'standby', leader = call.step == 'wait for a healthy cluster' and '' or 'https://172.16.1.10:8200' }
-  end
+  options.calls[6]['vault.health'] = { state = 'standby', leader = '' }
   test.equal(test.run('../bootstrap.lua', options).error.path, 'wait for a healthy cluster')
 end)

@@ -7,7 +7,7 @@ local CLUSTER_FILE = '/infra-ops/clusters/infra/production/default.nix'
 
 local function generation_c()
   local options = bitte.bootstrap { repository = bitte.repository { backend = 'http' } }
-  options.params.backend = 'local'
+  options.params.backend, options.params.email = 'local', nil
   return options
 end
 
@@ -21,32 +21,31 @@ local function set_acl_line(run, line)
   fs.write(run.folder .. CLUSTER_FILE, (text:gsub('# no ACLs', line)))
 end
 
---- Runs until the gate, removes the ACL setting, and resumes.
-local function remove_acls_at(gate_name, options)
-  options.answers[gate_name] = nil
+--- Removes the ACL setting at the review of the repository, and resumes.
+local function run_without_acls(options)
+  options.answers['approve the repository'] = nil
   local run = test.run('../bootstrap.lua', options)
   set_acl_line(run, '# no ACLs')
-  options.answers[gate_name] = true
+  options.answers['approve the repository'] = true
   return run:resume { answers = options.answers }
 end
 
 test('a repository without Consul ACLs stops before its servers exist, and the hint corrects it', function()
   local options = generation_c()
-  local run = remove_acls_at('approve network', options)
+  local run = run_without_acls(options)
   test.equal({ run.exit, run.steps['apply core'] }, { 12 })
   set_acl_line(run, run.error.hint:match 'services%.consul[^\n]*')
-  test.equal(run:resume({ answers = options.answers }).status, 'ok')
+  test.equal(run_again(run:cancel(), options).status, 'ok')
 end)
 
-test('servers that run without Consul ACLs are switched, also by a new run', function()
+test('servers that run without Consul ACLs need the setting, and then start again', function()
   local options = generation_c()
-  local run = remove_acls_at('approve core', options)
-  test.equal(run.exit, 12)
+  options.calls[4]['terraform.plan'] = { id = 'unchanged', changes = {}, lost = {} }
+  local run = run_again(run_without_acls(options), options)
+  test.equal({ run.exit, run.error.path }, { 12, 'list new machines' })
   set_acl_line(run, run.error.hint:match 'services%.consul[^\n]*')
-  run:cancel()
-  run = run_again(run, options)
-  test.equal(run.status, 'ok')
-  assert(run.steps['enable the Consul ACLs/switch the configuration/core-3'])
+  run = run_again(run:cancel(), options)
+  test.equal({ run.status, run.steps['switch the configuration/core-3'].state }, { 'ok', 'ok' })
 end)
 
 test('a cluster whose servers have ACLs does not need the setting', function()
@@ -57,16 +56,18 @@ test('a cluster whose servers have ACLs does not need the setting', function()
   test.equal(run_again(run, options).status, 'ok')
 end)
 
-test('the other machines start after Vault, and a missing public certificate is reported', function()
+test('the other machines start after Vault, and a missing public certificate stops the run', function()
   local options = generation_c()
   options.calls[6]['vault.list'] = {}
   local run, is_vault_ready = test.run('../bootstrap.lua', options), false
   for _, call in ipairs(run.calls) do
     is_vault_ready = is_vault_ready or call.step == 'save the vault root token'
-    assert(is_vault_ready or not (call.step or ''):find 'switch the configuration/monitoring', 'monitoring was switched too early')
+    local is_switch = call.name == 'ssh.run' and (call.step or ''):find '/monitoring'
+    assert(is_vault_ready or not is_switch, 'monitoring was switched too early')
   end
-  test.equal(run.status, 'ok')
-  assert(table.concat(run.log, '\n'):find 'Vault has no public certificate.*vault kv put')
+  test.equal({ run.exit, run.error.path, run.steps['apply clients'] }, { 12, 'check the public certificate' })
+  options.calls[6]['vault.list'] = { 'cert' }
+  test.equal(run:resume({ calls = options.calls }).status, 'ok')
 end)
 
 test('a system that cannot be built or uploaded stops the run before anything is applied', function()

@@ -85,6 +85,7 @@ test('a new job is written from a template, and one that is there is not', funct
   test.equal(run.status, 'ok')
   local text = fs.read(run.folder .. '/ops/jobs/shop.nomad.hcl')
   assert(text:find('^# [^\n]*\njob "shop" {') and text:find('Host(`shop.test`)', 1, true), text)
+  test.equal(test.run('../jobs.lua', { after = run, params = options.params, answers = options.answers }).status, 'ok')
   options = world { job = 'web', template = template, values = values }
   options.files[template] = read_template()
   run = test.run('../jobs.lua', options)
@@ -168,10 +169,10 @@ local function break_cue(options, working_path)
   return options
 end
 
-test('a failure of cue is a warning if jobs are listed, or the job is in a file, in the flake or new', function()
+test('a failure of cue is no error if jobs are listed, or the job is in a file, in the flake or new', function()
   local listed = test.run('../jobs.lua', break_cue(world {}))
   test.equal(listed.outputs, { jobs = { 'api', 'web' } })
-  assert(table.concat(listed.log, '\n'):find 'warning: jobs defined in cue are left out, because cue failed: cue')
+  assert(table.concat(listed.log, '\n'):find 'no job of cue is available, because cue failed: cue')
   local new = world {
     job = 'shop', template = 'templates/service.nomad.hcl',
     values = { region = 'eu-central-1', port = 80, host = 'shop.test', image = 'shop:1' },

@@ -199,14 +199,23 @@ test('the images are recognized in either order', function()
   test.equal({ run.outputs.core_image, run.outputs.client_image }, { 'ami-b1', 'ami-b2' })
 end)
 
-test('a UEFI image of an earlier run is reported', function()
-  local building = building_in(accounts())
+test('a UEFI image is rejected, whether it is given, built or left by an earlier run', function()
+  local world = accounts()
+  world.state().images['ami-c1'].boot_mode = 'uefi'
+  local run = test.run('../prepare.lua', options(world))
+  test.equal({ run.exit, run.error.message:match '%S+ boots with UEFI', changes(run) },
+    { 12, 'ami-c1 boots with UEFI', 0 })
+
+  local building = building_in(world)
   building.files['made/core/nix-support/image-info.json'] =
     '{"boot_mode": "uefi", "file": "made/core/nixos.vhd", "logical_bytes": "1"}'
-  local run = test.run('../prepare.lua', building)
-  local said = table.concat(test.run('../prepare.lua', { after = run, params = building.params }).log, '\n')
-  assert(said:find 'ami%-b1 boots with UEFI.* runbook state remove bitte/infra%-production', said)
-  assert(not said:find 'ami%-b2 boots', said)
+  test.equal({ test.run('../prepare.lua', building).exit, world.state().imported }, { 12, {} })
+
+  world = accounts()
+  run = test.run('../prepare.lua', building_in(world))
+  world.state().images['ami-b1'].boot_mode = 'uefi'
+  run = test.run('../prepare.lua', { after = run, params = building.params })
+  test.equal({ run.exit, run.error.message:match '%S+ boots with UEFI' }, { 12, 'ami-b1 boots with UEFI' })
 end)
 
 test('clients elsewhere begin with a copy of the image that was built', function()
@@ -231,12 +240,23 @@ test('an image that AWS could not read is brought there again by a new run', fun
   test.equal({ run.error, run.outputs.core_image }, { nil, 'ami-b1' })
 end)
 
-test('a later run names a removed admin, and keeps the images of omitted regions', function()
+test('a later run keeps the images of omitted regions', function()
   local world = accounts()
   local first = test.run('../prepare.lua', options(world, { regions = { 'us-east-2' } }))
-  local second = test.run('../prepare.lua', { after = first, params = options(world, { admins = { 'ada' } }).params })
+  local second = test.run('../prepare.lua', { after = first, params = options(world).params })
   test.equal(second.outputs.client_images, assert(first.outputs.client_images))
-  assert(table.concat(second.log, '\n'):find 'grace is not in the admins parameter')
+end)
+
+test("a removed admin who keeps access stops the run, also without the first run's state", function()
+  local world = accounts()
+  test.run('../prepare.lua', options(world))
+  world.state().members.eve = { GroupName = 'cluster-admins' } -- an admin of another cluster
+  local without_grace = options(world, { admins = { 'ada' } })
+  without_grace.answers = { ['say whether ada has the secret of AKIA1'] = { has_it = true } }
+  local run = test.run('../prepare.lua', without_grace)
+  test.equal({ run.exit, run.error.hint:match '%-%-user%-name (%a+)', changes(run) }, { 12, 'grace', 0 })
+  world.state().members.grace = nil
+  test.equal(run:resume({ answers = without_grace.answers }).status, 'ok')
 end)
 
 test('a missing parent zone or a taken bucket name stops the run before the KMS key is created', function()

@@ -4,7 +4,7 @@ local test = require 'test'
 
 local function run_generation_c()
   local options = bitte.bootstrap { repository = bitte.repository { backend = 'http', pages = true } }
-  options.params.state_url = 'https://state.example.org'
+  options.params.state_url, options.params.email = 'https://state.example.org', nil
   options.answers['create a Google OAuth client'] = { client_id = '1-a', client_secret = 'correct-horse' }
   local run = test.run('../bootstrap.lua', options)
   test.equal(run.status, 'ok')
@@ -24,28 +24,20 @@ test('in generation C the token wait is disabled for the first start, and then r
   test.equal({ written, removed }, { 6, 6 }) -- consul and vault on three servers
 end)
 
-test('the hint of a failed plan rebuilds the configuration', function()
+test('an organization without an e-mail address is explained, and the hint leads to a new run', function()
   local options = bitte.bootstrap()
-  options.calls['terraform.plan'] = test.failure('RB0612', 'Instance cannot be destroyed')
-  local run = test.run('../bootstrap.lua', options)
-  test.equal({ run.error.path, run.error.hint:match 'runbook resume %-%-rerun .*' },
-    { 'plan network', "runbook resume --rerun 'configure network'" })
-end)
-
-test('an organisation without an e-mail address is explained, and the hint leads to a new run', function()
-  local options = bitte.bootstrap()
-  options.answers, options.params.email = {}, nil
+  options.answers, options.params.email = { ['approve the repository'] = true }, nil
   local cloud = options.calls[2]
   local post = cloud['http.post']
   cloud['http.post'] = function(call)
-    return call.json.data.attributes.email and post(call) or { status = 422, value = {} }
+    local lacks_email = call.json.data.type == 'organizations' and not call.json.data.attributes.email
+    return lacks_email and { status = 422, value = {} } or post(call)
   end
   local run = test.run('../bootstrap.lua', options)
-  test.equal(run.error.hint, 'runbook cancel @last; then start a new run with -p email=ADDRESS')
-  run:cancel()
+  test.equal(run.error.hint, 'start a new run with -p email=ADDRESS')
   options.params.email = 'ada@example.org'
   run = test.run('../bootstrap.lua', { after = run, params = options.params, answers = {} })
-  test.equal(run.error.path, 'approve the repository')
+  test.equal(run.error.path, 'approve network')
 end)
 
 test('the hint for a nix without S3 support names that prerequisite', function()

@@ -60,11 +60,12 @@ test('a second run keeps a chain that differs only in blank lines, and replaces 
 end)
 
 test('no Vault is restarted while another is sealed', function()
-  for sealed, step_name in pairs { [CORE_2] = 'wait for Vault on core-2', [CORE_1] = 'restart Vault on core-3' } do
+  for sealed, step_name in pairs { [CORE_2] = 'core-2/wait for Vault', [CORE_1] = 'core-3/restart Vault' } do
     local options, cluster = site()
     function cluster.respond(host) return host == sealed and cluster.restarted[1] and '503' end
     local run = test.run('../bootstrap.lua', options)
-    test.equal({ run.error.path, cluster.restarted }, { step_name, { 'vault ' .. CORE_2 } })
+    test.equal({ run.error.path, cluster.restarted },
+      { 'register Vault in Consul/' .. step_name, { 'vault ' .. CORE_2 } })
     cluster.respond = nil
     test.equal({ run:resume().status, #cluster.restarted }, { 'ok', 2 })
   end
@@ -111,14 +112,16 @@ test('the tokens of a deleted cluster are not restored', function()
   test.equal({ run.status, restored_files(run) }, { 'ok', {} })
 end)
 
-test('an unfinished first start continues, with a warning about the token of a deleted cluster', function()
+test('a saved token that no server accepts stops an unfinished first start until it is removed', function()
   local options = bitte.bootstrap { machines = bitte.machines({}, { CORE_2, CORE_3 }) }
   options.answers['approve core'] = nil
   local run = test.run('../bootstrap.lua', options)
   fs.write(run.folder .. SAVED_NOMAD_FILE, '{"token":"another-token"}')
   options.answers['approve core'] = true
+  run:resume { answers = options.answers }
+  test.equal({ run.exit, run.error.hint:match 'remove (%S+)%.' }, { 12, run.folder .. SAVED_NOMAD_FILE })
+  fs.remove(run.folder .. SAVED_NOMAD_FILE)
   test.equal({ run:resume({ answers = options.answers }).status, restored_files(run) }, { 'ok', {} })
-  assert(table.concat(run.log, '\n'):find "warning: core%-1 lacks Nomad's token")
 end)
 
 test('bootstrap waits for the ACL units, and troubleshoot restarts them in order', function()

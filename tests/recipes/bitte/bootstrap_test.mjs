@@ -14,7 +14,8 @@ import { start } from '../../support/processes.mjs';
 import { Random, seed } from '../../support/random.mjs';
 import { killCount } from '../../support/share.mjs';
 import { waitUntil } from '../../support/wait.mjs';
-import { answers, asked, behindHttp, cluster, configure, google, isWhole, makeSite, parameters, startServers, things, verify } from './cluster.mjs';
+import { answers, asked, behindHttp, cluster, configure, google, isWhole, makeSite, oauthAnswers, parameters, startServers, things, verify } from './cluster.mjs';
+import { changeEachInput } from './inputs.mjs';
 
 const kills = killCount(12);
 
@@ -111,6 +112,8 @@ test('a cluster of generation B is made with Terraform Cloud, however often it i
   assert.equal(readFileSync(join(site.ours, 'encrypted/cert.json'), 'utf8'), before);
   assert.equal((await site.must('git rev-list --count HEAD', site.ours)).trim(), '3');
   isWhole(site);
+
+  await changeEachInput(t, site, inCloud);
 });
 
 /// Has the skeleton run clients in another region, too. Returns their image there, which the skeleton does not name.
@@ -138,16 +141,19 @@ test('a cluster of generation C is made by Terraform 0.13 in a new account, with
   site.write(file, site.read(file).replace('amis = {', `amis = { us-east-2 = "${elsewhere}";`));
   run = session(site, 'resume', '@last');
   // The run needs the servers only after these two steps, so it can pass both while the servers start.
-  const serving = startServers(t, site);
+  const serving = startServers(t, site, { hasPublicCertificate: false });
   run = await killAt(site, run, 'apply core');
   run = await killAt(site, run, 'switch the configuration/core-1');
-  await serving;
+  const servers = await serving;
   run = await killAt(site, run, 'sign the vault intermediate CA');
+  await ends(run, 12);
+  assert.match(run.output, /Vault has no public certificate/); // the fake routing machine requests none
+  await servers.storePublicCertificate();
+  run = session(site, 'resume', '@last');
   await ends(run);
   isWhole(site);
   assert.deepEqual(things(site, 'aws_instance').filter((server) => server.user_data), []);
   assert.deepEqual(things(site, 'consul_intention'), []);
-  assert.match(run.output, /warning: Vault has no public certificate/); // the fake routing machine requests none
   const cached = await site.must('grep -h "^Sig:" $(grep -l "^StorePath:.*nixos-system-client" *.narinfo)', join(site.cloud, 'buckets/infra-bucket'));
   assert.match(cached, /^(Sig: infra-production-0:\S+\n){4}$/); // two groups, before and after the certificates
   const templates = things(site, 'aws_launch_template');
@@ -219,46 +225,44 @@ test('the makefile of a skeleton behind a login replaces the key pair, and the r
   await site.must('make secrets/nix-public-key-file', site.ours);
   assert.notEqual(readFileSync(key, 'utf8'), before);
 
-  run = session(site, 'resume', '@last', '--rerun', 'generate the nix cache key', '--until', 'plan network', '--allow-unknown-step');
+  run = session(site, 'resume', '@last', '--rerun', 'generate the nix cache key', '--until', 'plan network');
   await run.ended;
   assert.equal(readFileSync(key, 'utf8'), before, run.output);
   assert.doesNotMatch(run.output, / FAIL /);
   assert.equal((await site.run('grep -rlE "battery.{1,3}staple" .runbook', site.folder)).out, '');
 });
 
-test('the gate prints the whole diff, the commands in the hints work, and local state is kept per workspace', async (t) => {
+test('the gate prints the whole diff, a later edit reaches the plan, and local state is kept per workspace', async (t) => {
   const site = await makeSite(t, { generation: 'C' }, 'tofu');
   const exits = async (exit, line) => {
     const ran = await site.run(`${runbook} ${line} --output plain 2>&1`, site.folder);
+    if (process.env.BOOTSTRAP_LOG) appendFileSync(process.env.BOOTSTRAP_LOG, ran.out);
     assert.equal(ran.exit, exit, ran.out);
     return ran.out;
   };
-  const typed = (out, pattern) => out.match(pattern)?.[1] ?? assert.fail(`${pattern} is not in:\n${out}`);
-  const command = (more) => `run ${top}/recipes/bitte/bootstrap.lua ${parameters(site, { backend: 'local', ...more }).join(' ')}`;
+  const quoted = (words) => words.map((word) => `'${word}'`).join(' ');
+  const command = () => `run ${top}/recipes/bitte/bootstrap.lua ${parameters(site, { backend: 'local' }).join(' ')}`;
 
-  await exits(0, typed(await exits(12, command({ admins: 'grace' })), /hint +runbook (cancel [^;]+);/));
   const gate = await exits(10, command());
   for (const line of [`name = "${cluster}";`, 'domain = "infra.example.org";', 's3Bucket = "infra-bucket";'])
     assert.match(gate, new RegExp(`^ +\\+ +${line}$`, 'm'));
-  await exits(0, typed(gate, /run `runbook (cancel [^`]+)`/));
 
-  // The plan fails because of an edit of the repository, which is then reverted.
-  const file = '../ours/bitte/terraform.nix';
-  const working = site.read(file);
-  site.write(file, working.replaceAll('cidr_block', 'cidr_blocc'));
-  const flags = answers.map((word) => `'${word}'`).join(' ');
-  const failed = await exits(2, `${command()} ${flags}`);
-  assert.doesNotMatch(failed, /runbook rewind|runbook resume.* --from/);
-  site.write(file, working);
-  const rerun = typed(failed, /after an edit of the repository, run: runbook (resume .*)/);
-  assert.match(await exits(10, rerun), /waiting +approve network/);
+  // The edits that the guide asks for at the gate are no reason for a question or a note.
+  const edit = (file, from, to) => site.write(`../ours/${file}`, site.read(`../ours/${file}`).replaceAll(from, to));
+  site.write('../ours/clusters/infra/production/acme.nix', '{ }');
+  edit('clusters/infra/production/default.nix', '  cluster = {', '  imports = [ ./acme.nix ];\n  cluster = {');
+  const reviewed = await exits(10, `resume --approve 'approve the repository' ${quoted(oauthAnswers)}`);
+  assert.match(reviewed, /waiting +approve network/);
+  assert.doesNotMatch(reviewed, /has changed|warning/);
 
-  // An edit at the gate reaches the plan.
-  site.write(file, working.replace('Name = ', 'Owner = "ada"; Name = '));
-  const outdated = await exits(12, `resume ${flags}`);
-  assert.match(await exits(10, typed(outdated, /to include the edit, run: runbook (resume .*)/)), /waiting +approve network/);
-
-  await site.run(`${runbook} resume ${flags} --until 'apply core' --allow-unknown-step`, site.folder);
+  // A later edit outdates the plan, and the command of the guide includes it.
+  const flags = quoted(answers);
+  edit('bitte/terraform.nix', 'Name = ', 'Owner = "ada"; Name = ');
+  assert.match(await exits(11, `resume ${flags}`), /RB1227/);
+  assert.deepEqual(site.history(/^made/), []);
+  assert.match(await exits(10, "resume --from 'evaluate the flake' --yes"), /waiting +approve network/);
+  await exits(0, `resume ${flags} --until 'apply core'`);
+  assert.deepEqual([...new Set(things(site, 'aws_vpc').map(({ tags }) => tags.Owner))], ['ada']);
   const types = (workspace) => JSON.parse(site.read(`../ours/secrets/${workspace}.tfstate`)).resources.map(({ type }) => type);
   assert.deepEqual([types('network').includes('aws_instance'), types('core').includes('aws_instance')], [false, true]);
   assert.deepEqual(site.history(/^destroyed/), []);

@@ -15,11 +15,10 @@ const gates = ['the repository', 'network', 'core', 'consul', 'clients'].map((na
 export const cluster = 'infra-production';
 export const google = { client_id: '1-a.apps.googleusercontent.com', client_secret: 'correct-horse' };
 
+export const oauthAnswers = Object.entries(google).flatMap((pair) => ['--answer', `create a Google OAuth client.${pair.join('=')}`]);
+
 /// Flags that approve every gate and enter the OAuth client.
-export const answers = [
-  ...gates.flatMap((name) => ['--approve', name]),
-  ...Object.entries(google).flatMap((pair) => ['--answer', `create a Google OAuth client.${pair.join('=')}`]),
-];
+export const answers = [...gates.flatMap((name) => ['--approve', name]), ...oauthAnswers];
 
 /// An AWS account with a key, images and two admins, and a skeleton that belongs to others.
 export async function makeSiteWithoutMachines(t, settings, terraform = 'terraform-0.13') {
@@ -77,7 +76,7 @@ export function parameters(site, more) {
 export const behindHttp = ({ env }) => ({ state_user: env.TF_HTTP_USERNAME, state_url: `${env.CLOUD_URL}/state` });
 
 /// The servers begin with the secrets that the recipe has made.
-export async function startServers(t, site) {
+export async function startServers(t, site, { hasPublicCertificate = true } = {}) {
   // Otherwise a fast run would find a made-up token on core-1.
   site.told = { ...site.told, machines: { all: { awaits_nomad_token: true } } };
   site.tell(site.told);
@@ -85,6 +84,7 @@ export async function startServers(t, site) {
   const last = join(site.ours, 'encrypted/nomad.json');
   await waitUntil(() => site.isOver || statSync(last, { throwIfNoEntry: false })?.size > 0, { seconds: 600 });
   await servers.startVault(site.user, site.env.AWS_ENDPOINT_URL);
+  if (hasPublicCertificate) await servers.storePublicCertificate();
   const acl = await site.must(`nix eval --json .#nixosConfigurations.${cluster}-core-1.config.services.consul.acl`, site.ours);
   await servers.startConsul(JSON.parse(acl));
   site.told = { ...site.told, machines: { all: { real_consul: true, nomad_token: await servers.startNomad() } } };

@@ -66,7 +66,7 @@ test('a failure of cue does not hide other jobs, and a corrected job of cue is r
   site.write('deploy.cue', 'package ops\nimport "example.com/ops/missing"\nrendered: missing.all\n');
   const listed = await jobs();
   assert.equal(listed.exit, 0, listed.out);
-  assert.match(listed.out, /warning: jobs defined in cue are left out.*\bweb\b/s);
+  assert.match(listed.out, /no job of cue is available.*\bweb\b/s);
 
   const define = (script) => {
     const task = { Name: 'play', Driver: 'raw_exec', Config: { command: '/bin/sh', args: ['-c', script] } };

@@ -98,6 +98,11 @@ listener "tcp" {
     });
   }
 
+  /// What the machine `routing` does once it has its certificate.
+  storePublicCertificate() {
+    return waitUntil(() => this.vault('POST', 'kv/data/bootstrap/letsencrypt/cert', { data: { value: 'certificate' } }), STARTUP);
+  }
+
   /// Three servers that hear each other only with the same gossip key. `configured` is the cluster's services.consul.acl.
   async startConsul(configured) {
     const { encrypt, acl } = this.decrypted('consul-core.json');

@@ -118,17 +118,31 @@ local function generate(folder, count)
   end
 end
 
---- What nix makes of the file of a cluster.
-function M.facts(folder, name)
-  local text = fs.read(('%s/clusters/%s/default.nix'):format(folder, (name:gsub('%-', '/', 1))))
-  local found = skeleton.facts(text)
-  found.adminNames, found.machines, found.clients = {}, {}, 2
-  found.s3Cache, found.groups = ('s3://%s/infra/binary-cache/?region=eu-central-1'):format(found.s3Bucket), { 'client' }
-  for admin in text:match('adminNames = %[(.-)%]'):gmatch '"(.-)"' do
-    found.adminNames[#found.adminNames + 1] = admin
+--- The strings of a list that a nix file assigns to a name, or nil.
+local function list_in(text, name)
+  local list, items = text:match(name .. ' = [^%[;]*(%b[])'), {}
+  for item in (list or ''):gmatch '"(.-)"' do
+    items[#items + 1] = item
   end
-  for machine, ip in text:gmatch '([%w-]+) = { privateIP = "([%d.]+)"' do
-    found.machines[machine] = ip
+  return list and items
+end
+
+local function cluster_text(folder, name)
+  return fs.read(('%s/clusters/%s/default.nix'):format(folder, (name:gsub('%-', '/', 1))))
+end
+
+--- The evaluated `cluster` of a cluster's file, with what the recipes compute from it.
+function M.facts(folder, name)
+  local text = cluster_text(folder, name)
+  local found = skeleton.facts(text)
+  found.adminNames, found.extraAcmeSANs = list_in(text, 'adminNames'), list_in(text, 'extraAcmeSANs')
+  found.machines, found.groups, found.clients = {}, {}, 2
+  found.s3Cache = ('s3://%s/infra/binary-cache/?region=eu-central-1'):format(found.s3Bucket)
+  for machine, ip, ami in text:gmatch '([%w-]+) = { privateIP = "([%d.]+)"; ami = "(.-)"' do
+    found.machines[machine] = { privateIP = ip, ami = ami }
+  end
+  for region, ami in text:match('amis = (%b{})'):gmatch '([%w-]+) = "(.-)"' do
+    found.groups[region == found.region and 'client' or 'client-' .. region] = { region = region, ami = ami }
   end
   return found
 end
@@ -191,8 +205,12 @@ function M.repository(told)
         return told.backend == 'http'
       elseif call.attribute:find '%.nodes$' then
         return told.pages or false
+      elseif call.apply:find 'authorizedKeys' then
+        return list_in(cluster_text(at(call, call.folder), 'infra-production'), 'authorizedKeys%.keys')
       elseif call.attribute ~= 'clusters' then
-        return M.facts(at(call, call.folder), call.attribute:match '^clusters%.([%w-]+)')
+        local facts = M.facts(at(call, call.folder), call.attribute:match '^clusters%.([%w-]+)')
+        facts.groups = call.apply:find 's3Cache' and { 'client' } or facts.groups
+        return facts
       end
       return {
         [call.flake and 'old-playground' or 'infra-production'] = {
@@ -240,7 +258,10 @@ function M.repository(told)
       end
       return { text = 'what is changed' }
     end,
-    ['git.commit'] = { commit = 'abc' },
+    ['git.commit'] = function(call)
+      tracked = names(at(call, call.folder))
+      return { commit = 'abc' }
+    end,
     ['process.run'] = function(call)
       local words = call.argv
       local function here(path) return at(call, (call.cwd and call.cwd .. '/' or '') .. path) end
@@ -266,10 +287,6 @@ function M.repository(told)
         return { code = is_signed and 0 or 2 }
       elseif words[1] == 'cfssl' then
         return { value = { cert = ('%s, signed by %s'):format(fs.read(here(words[#words])), fs.read(here(words[4]))) } }
-      elseif words[1] == 'sops' then
-        local cert = read(here(words[4]))
-        cert.full = json.decode(words[3]:match '%] (.*)$')
-        write(here(words[4]), cert)
       elseif words[1] == 'ssh-keyscan' then
         return { text = words[4] .. ' ssh-ed25519 AAAA' }
       elseif words[1] ~= 'chmod' then
@@ -303,8 +320,8 @@ function M.terraform()
     end,
     ['terraform.output'] = function(call)
       local instances = {}
-      for name, ip in pairs(M.facts(at(call, call.cwd), 'infra-production').machines) do
-        instances[name] = { ['public-ip'] = ip:gsub('^172%.16', '198.51') }
+      for name, machine in pairs(M.facts(at(call, call.cwd), 'infra-production').machines) do
+        instances[name] = { ['public-ip'] = machine.privateIP:gsub('^172%.16', '198.51') }
       end
       return { cluster = { instances = instances } }
     end,

@@ -1,5 +1,6 @@
 -- For the tests of these recipes alone: accounts of AWS by profile, with all that `prepare` looks for and makes there.
 
+local json = require 'json'
 local test = require 'test'
 
 local M = {
@@ -36,7 +37,8 @@ function M.accounts(ids, images)
     ['iam get-group'] = function(_, input)
       local users = {}
       for user in pairs(world.members) do
-        users[#users + 1] = { UserName = user }
+        users[#users + 1] = world.members[user].GroupName == input.GroupName and { UserName = user, Arn = arn_of(user) }
+          or nil
       end
       return world.groups[input.GroupName] and { Group = input, Users = users }
     end,
@@ -70,6 +72,12 @@ function M.accounts(ids, images)
     end,
     ['iam delete-access-key'] = function(_, input)
       world.keys[input.UserName] = nil
+    end,
+    ['kms describe-key'] = function(_, input)
+      return world.aliases[input.KeyId] and { KeyMetadata = { KeyId = input.KeyId } }
+    end,
+    ['kms get-key-policy'] = function(_, input)
+      return { Policy = json.encode { Statement = world.aliases[input.KeyId] } }
     end,
     ['iam get-role'] = function(_, input)
       return world.roles[input.RoleName] and { Role = { Arn = 'arn:aws:iam::111111111111:role/' .. input.RoleName } }
