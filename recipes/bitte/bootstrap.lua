@@ -126,8 +126,7 @@ if is_new_repository then
     return repository.copy_skeleton(repo, flake, p.skeleton or p.skeleton_url)
   end)
 end
-local env = clusters.dev_shell(repo, wanted.domain, account, backend)
-step('generate the nix cache key', REPEAT, function() encrypted.make_cache_key(repo, env) end)
+step('generate the nix cache key', REPEAT, function() encrypted.make_cache_key(repo, account) end)
 if is_new_repository then
   local diff = step('write the cluster configuration', EDITABLE, function()
     return repository.write_cluster(repo, copied, wanted, {
@@ -141,6 +140,10 @@ local evaluated = step('evaluate the flake', function() -- fails unless the repo
   return settings.evaluate(repo, account, is_new_repository and wanted or settings.without_defaults(wanted, p))
 end)
 
+local env = clusters.environment(account.env, backend.env, {
+  BITTE_CLUSTER = p.cluster, BITTE_DOMAIN = wanted.domain, BITTE_PROVIDER = 'AWS',
+  PATH = setup(function() return clusters.read_path(repo) end),
+})
 --- @type bitte.Cluster
 local cluster = {
   name = p.cluster, folder = p.folder, domain = wanted.domain, account = account, admins = p.admins,

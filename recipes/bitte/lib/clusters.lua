@@ -17,22 +17,23 @@ local clusters = {}
 --- @field organization string Terraform Cloud organization
 --- @field cloud? { token: string } Terraform Cloud credentials, for the remote backend
 
---- The environment for terraform, sops, cfssl and the other tools, in the versions of the repository's dev shell. The
---- dev shell is loaded again in each session.
+--- The PATH of the repository's dev shell, which has terraform, sops, cfssl and the other tools. Call it in a step or
+--- in `setup`.
 --- @param c bitte.Repository
---- @param domain string
---- @param account aws.Account
---- @param backend bitte.Backend
+--- @return string
+function clusters.read_path(c)
+  return nix.shell({ folder = c.folder }).PATH
+end
+
+--- Combines sets of environment variables; a later one overrides an earlier one.
+--- @param ... table<string, string|false>
 --- @return bitte.Environment
-function clusters.dev_shell(c, domain, account, backend)
-  local path = setup(function()
-    return nix.shell({ folder = c.folder }).PATH
-  end)
-  local shell = { BITTE_CLUSTER = c.name, BITTE_DOMAIN = domain, BITTE_PROVIDER = 'AWS', PATH = path }
+function clusters.environment(...)
+  local sets = { ... }
   return function(more)
     local all = {}
-    for _, variables in ipairs { account.env, shell, backend.env, more or {} } do
-      for name, value in pairs(variables) do
+    for index = 1, #sets + 1 do
+      for name, value in pairs(sets[index] or more or {}) do
         all[name] = value
       end
     end

@@ -2,6 +2,7 @@
 -- once. The repository's own scripts make most of them, and look only at one of the two places: so what a fresh clone
 -- lacks is brought back before they run. Call these functions in a step.
 
+local clusters = require 'clusters'
 local crypto = require 'crypto'
 local flakes = require 'flakes'
 local fs = require 'fs'
@@ -50,8 +51,11 @@ end
 --- Creates the signing key pair of the nix cache, unless it exists. `make secrets/nix-public-key-file` would replace
 --- the pair each time, and name it "-0" if BITTE_CLUSTER is not set.
 --- @param c bitte.Repository
---- @param env bitte.Environment
-function encrypted.make_cache_key(c, env)
+--- @param account aws.Account
+function encrypted.make_cache_key(c, account)
+  local function env()
+    return clusters.environment(account.env) { PATH = clusters.read_path(c) }
+  end
   local plain, public = c.folder .. '/secrets/', c.folder .. '/encrypted/nix-public-key-file'
   fs.make_directory(c.folder .. '/encrypted')
   fs.make_directory(c.folder .. '/secrets')
@@ -81,7 +85,7 @@ function encrypted.make_cache_key(c, env)
         .. '>%snix-public-key-file'):format(plain, plain), exit = 12,
     }
   elseif not is_ours() then
-    process.run { 'sh', '-c', NEW_KEY, c.name .. '-0', cwd = plain, env = env(), idempotent = true }
+    process.run { 'sh', '-c', NEW_KEY, c.name .. '-0', cwd = plain, idempotent = true }
   end
   local name = fs.read(plain .. 'nix-public-key-file'):match '^(.-):'
   if not is_used and name ~= c.name .. '-0' then -- one that is in use works by any name

@@ -220,6 +220,10 @@ local function declared(text, wanted)
     local changed, is_there = skeleton.assign(own, name, skeleton.to_nix(value), true)
     own = is_there and changed or ('\n    %s = %s;%s'):format(name, skeleton.to_nix(value), own)
   end
+  local attributes = own:gsub('%b{}', ''):match '^[^}]*' -- of the cluster itself, without those of its machines
+  if not value_of(attributes, 'ami') then -- otherwise, a machine without its own AMI would get bitte's default
+    own = ('\n    ami = %s;%s'):format(skeleton.to_nix(wanted.core_image), own)
+  end
   text = before .. skeleton.with_core_nodes(own, wanted.core_nodes)
   local images = { [wanted.region] = wanted.client_image }
   for region, image in pairs(wanted.client_images) do

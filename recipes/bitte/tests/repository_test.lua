@@ -129,3 +129,14 @@ test('only the given ssh keys are authorised for root, whether or not the skelet
       'lib.mkForce [ "ssh-ed25519 AAAAC3ours ada" ];')
   end
 end)
+
+test("core_image becomes the cluster's default AMI, whether or not the skeleton has one", function()
+  local file = 'old/clusters/old/playground/default.nix'
+  for _, line in ipairs { '', '\n    ami = "ami-0b0b0b0b0b0b0b0b0";' } do
+    local options = bitte.bootstrap()
+    options.answers, options.files[file] = {}, options.files[file]:gsub('  cluster = {', '%0' .. line)
+    local run = test.run('../bootstrap.lua', options)
+    local text = fs.read(run.folder .. '/infra-ops/clusters/infra/production/default.nix')
+    test.equal({ text:match '\n    ami = "(.-)"', select(2, text:gsub('\n    ami =', '')) }, { 'ami-00000001', 1 })
+  end
+end)

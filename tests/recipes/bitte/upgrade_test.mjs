@@ -20,6 +20,14 @@ const where = (site) => ({ cwd: site.folder, env: site.env });
 const keysOf = (site, repository = site.ours) =>
   site.must('sha256sum encrypted/{ca,consul-core,nomad,nix-cache}.json secrets/{*-key.pem,nix-*}', repository);
 
+/// As in plutus-ops, the skeleton names the AMI of every machine. The released version ignores core_image otherwise.
+async function makeReleasedSite(t, terraform) {
+  const site = await makeSite(t, { generation: 'C' }, terraform);
+  const file = 'clusters/other/playground/default.nix';
+  site.write(file, site.read(file).replace('  cluster = {', '$&\n    ami = "ami-0bbbbbbbbbbbbbbbb";'));
+  return site;
+}
+
 /// Upgrades the installation, and replaces the last run if it is unfinished.
 async function restart(installation, args, options) {
   installation.installCurrent();
@@ -40,7 +48,7 @@ async function assertOneCluster(site) {
 
 /// Creates a site, and calls `work` with it and the arguments of bootstrap while the servers start.
 async function withSite(t, terraform, backendOf, work) {
-  const site = await makeSite(t, { generation: 'C' }, terraform);
+  const site = await makeReleasedSite(t, terraform);
   const working = work(site, ['bitte/bootstrap', ...parameters(site, backendOf(site))]);
   await Promise.all([working.finally(() => (site.isOver = true)), startServers(t, site)]);
   await assertOneCluster(site);
@@ -88,7 +96,7 @@ test('a run that was killed while terraform created the machines is finished by 
 
 test('a tainted server is repaired by a new run', async (t) => {
   const installation = new Installation(t);
-  const site = await makeSite(t, { generation: 'C' });
+  const site = await makeReleasedSite(t);
   const args = ['bitte/bootstrap', ...parameters(site, { backend: 'local' })];
   site.tell({ taints: { monitoring: 'RequestLimitExceeded' }, machines: { all: { awaits_nomad_token: true } } });
   const { exit, stderr } = await installation.runbook(['run', ...args, ...releasedAnswers], where(site));
@@ -104,7 +112,7 @@ test('a tainted server is repaired by a new run', async (t) => {
 
 test("a repository that was not approved yet keeps the operator's edit, and is shown again", async (t) => {
   const installation = new Installation(t);
-  const site = await makeSite(t, { generation: 'C' }, 'tofu');
+  const site = await makeReleasedSite(t, 'tofu');
   const args = ['bitte/bootstrap', ...parameters(site, behindHttp(site))];
   assert.equal((await installation.runbook(['run', ...args], where(site))).exit, 10);
   const file = '../ours/clusters/infra/production/default.nix';

@@ -33,12 +33,20 @@ async function sharedWith(asked, kind, parameters) {
   return found;
 }
 
+const bootModes = new Map(); // by image ID
+
+/// moto reports "uefi" for every image. AWS reports the mode with which the image was registered, if any.
+function withBootMode(item) {
+  const mode = bootModes.get(inside('imageId', item));
+  return item.replace(/<bootMode>[^<]*<\/bootMode>/, mode ? `<bootMode>${mode}</bootMode>` : '');
+}
+
 const describe = (kind) => async (asked, goOn) => {
   const { list, id } = kinds[kind];
   const shared = await sharedWith(asked, kind, asked.parameters);
   const own = await goOn();
   if (own.status >= 300 && shared.length === 0) return own;
-  const items = [...itemsOf(list, own.body), ...shared].map((item) =>
+  const items = [...itemsOf(list, own.body), ...shared].map(withBootMode).map((item) =>
     isDone('image', inside(id, item)) ? item : item.replace('>available</imageState>', '>pending</imageState>'),
   );
   return answerOf(`Describe${kind}s`, `<${list}>${items.join('')}</${list}>`);
@@ -60,12 +68,14 @@ async function copyShared(asked) {
 async function copyImage(asked, goOn) {
   const own = await goOn();
   const answer = own.status < 300 ? own : ((await copyShared(asked)) ?? own);
+  bootModes.set(inside('imageId', answer.body), bootModes.get(asked.parameters.SourceImageId));
   begin(inside('imageId', answer.body));
   return answer;
 }
 
 async function registerImage(asked, goOn) {
   const answer = await goOn();
+  bootModes.set(inside('imageId', answer.body), asked.parameters.BootMode);
   begin(inside('imageId', answer.body));
   return answer;
 }
