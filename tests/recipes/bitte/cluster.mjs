@@ -1,7 +1,7 @@
 // The fake AWS account and machines on which the tests run bitte/bootstrap, and checks of the resulting cluster.
 import { strict as assert } from 'node:assert';
 import { execFileSync } from 'node:child_process';
-import { readFileSync, readdirSync, statSync } from 'node:fs';
+import { mkdirSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { Site } from '../../fakes/bitte/site.mjs';
@@ -37,6 +37,11 @@ export async function makeSiteWithoutMachines(t, settings, terraform = 'terrafor
   site.states = states;
   await site.must('git config --global user.name Ada && git config --global user.email ada@example.com', site.folder);
   site.ours = join(site.folder, 'ours');
+  // The project is also the home directory. nix's store and cache are no inputs of a run.
+  for (const name of ['.nix', '.cache']) {
+    mkdirSync(join(site.folder, name), { recursive: true });
+    writeFileSync(join(site.folder, name, 'CACHEDIR.TAG'), 'Signature: 8a477f597d28d172789f06886806bc55\n');
+  }
   return site;
 }
 
