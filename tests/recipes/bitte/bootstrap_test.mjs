@@ -248,7 +248,7 @@ test('the gate prints the whole diff, a later edit reaches the plan, and local s
     assert.match(gate, new RegExp(`^ +\\+ +${line}$`, 'm'));
 
   // The edits that the guide asks for at the gate are no reason for a question or a note.
-  const edit = (file, from, to) => site.write(`../ours/${file}`, site.read(`../ours/${file}`).replaceAll(from, to));
+  const edit = (file, from, to) => site.write(`../ours/${file}`, site.read(`../ours/${file}`).replace(from, to));
   site.write('../ours/clusters/infra/production/acme.nix', '{ }');
   edit('clusters/infra/production/default.nix', '  cluster = {', '  imports = [ ./acme.nix ];\n  cluster = {');
   const reviewed = await exits(10, `resume --approve 'approve the repository' ${quoted(oauthAnswers)}`);
