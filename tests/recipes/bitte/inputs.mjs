@@ -28,7 +28,7 @@ function rejectedChanges(site) {
     core_nodes: { set: { core_nodes: 5 }, stops: /the number of core nodes is 3, not 5/ },
     domain: { set: { domain: 'new.example.org' }, stops: /domain is "infra.example.org", not "new.example.org"/ },
     email: { set: { email: 'eve@example.com' }, stops: /exists with the e-mail address ada@example.com/ },
-    folder: { set: { folder: 'theirs' }, stops: /already has machines, but its repository is not in theirs/ },
+    folder: { set: { folder: 'theirs' }, stops: /already has machines, but its repository is not in \S+theirs/ },
     kms: { set: { kms: `${site.key}0` }, stops: /kms is "arn:/ },
     organization: { set: { organization: 'another' }, stops: BACKEND_GATE },
     profile: { set: { profile: 'stranger' }, stops: /the admin \w+ has no IAM user/ },
