@@ -68,13 +68,14 @@ test('a finished cluster is adopted, also by a fresh clone and by troubleshoot',
     await nomad('stop');
     await installation.succeeds(['run', 'bitte/troubleshoot', ...asked({ cluster, folder: 'ours' })], where(site));
     assert.equal((await nomad('is-active')).trim(), 'active');
-    await installation.succeeds(['run', ...args], where(site)); // without a gate
+    const approved = ['run', ...args, ...answers]; // a plan can update an output, or write the ssh key into a clone
+    await installation.succeeds(approved, where(site));
     assert.deepEqual(await state(site.ours), before);
 
     const project = join(site.folder, 'another-admin');
     mkdirSync(join(project, '.runbook'), { recursive: true });
     await site.must(`git clone --quiet ${site.ours}`, project);
-    await installation.succeeds(['run', ...args, '--approve', 'approve core'], { ...where(site), cwd: project }); // writes the ssh key
+    await installation.succeeds(approved, { ...where(site), cwd: project });
     assert.deepEqual(await state(join(project, 'ours')), before);
   }));
 
