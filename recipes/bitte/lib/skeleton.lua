@@ -19,11 +19,17 @@ function skeleton.to_nix(value)
     return '[ ' .. table.concat(words, ' ') .. (words[1] and ' ' or '') .. ']'
   end
   for name, item in pairs(value) do
-    words[#words + 1] = ('%s = %s;'):format(name:find '^[%a_][%w_-]*$' and name or skeleton.to_nix(name),
-      skeleton.to_nix(item))
+    words[#words + 1] = ('%s = %s;'):format(skeleton.attribute(name), skeleton.to_nix(item))
   end
   table.sort(words)
   return '{ ' .. table.concat(words, ' ') .. ' }'
+end
+
+--- The name of an attribute as nix writes it.
+--- @param name string
+--- @return string
+function skeleton.attribute(name)
+  return name:find '^[%a_][%w_-]*$' and name or skeleton.to_nix(name)
 end
 
 -- What belongs together in nix: the end of each beginning.
@@ -213,6 +219,10 @@ local function declared(text, wanted)
   for name, value in pairs(more) do
     local changed, is_there = skeleton.assign(own, name, skeleton.to_nix(value), true)
     own = is_there and changed or ('\n    %s = %s;%s'):format(name, skeleton.to_nix(value), own)
+  end
+  local attributes = own:gsub('%b{}', ''):match '^[^}]*' -- of the cluster itself, without those of its machines
+  if not value_of(attributes, 'ami') then -- otherwise, a machine without its own AMI would get bitte's default
+    own = ('\n    ami = %s;%s'):format(skeleton.to_nix(wanted.core_image), own)
   end
   text = before .. skeleton.with_core_nodes(own, wanted.core_nodes)
   local images = { [wanted.region] = wanted.client_image }
