@@ -221,8 +221,10 @@ prove_bitte_stand_ins() {
 }
 prove_bitte_prepare() { apart tests/recipes/bitte/prepare_test.mjs 'is prepared' 'killed' 'explained'; }
 prove_bitte_bootstrap() {
-  names='generation B|newer|makefile|whole diff' apart tests/recipes/bitte/bootstrap_test.mjs 'generation B' 'newer|makefile|whole diff'
+  names='generation B|stops the run|are applied|newer|makefile|whole diff' apart tests/recipes/bitte/bootstrap_test.mjs \
+    'generation B|stops the run|are applied' 'newer|makefile|whole diff'
 }
+prove_bitte_kills() { node --test tests/recipes/bitte/kills_test.mjs; }
 prove_bitte_generation_c() {
   names='generation C' apart tests/recipes/bitte/bootstrap_test.mjs 'generation C' &&
     apart tests/recipes/bitte/jobs_test.mjs .
