@@ -107,8 +107,8 @@ export class Installation {
     return (await this.succeeds(['status', before.events[0].run], options))[0];
   }
 
-  /// Like resumesAfterUpgrade, for a recipe whose steps have been renamed. The resume either finishes, because no such
-  /// step had work, or stops. The run is then replaced by one that must succeed. The caller checks the side effects.
+  /// Starts `runbook run ARGS` with the released version, kills it at event `killAt`, and resumes it with the current build.
+  /// The resume finishes if no renamed step had work. Otherwise a new run must succeed. The caller checks the side effects.
   /// `alreadyDone` matches the error of a recipe that fails if nothing is left to do.
   async restartsAfterUpgrade(args, { killAt, alreadyDone, ...options }) {
     const { run, state } = await this.#interruptAndUpgrade(args, killAt, options);
@@ -125,31 +125,4 @@ export class Installation {
     if (alreadyDone?.test(JSON.stringify(restarted))) return;
     assert.equal(restarted.exit, 0, `${where}: ${restarted.stderr}${JSON.stringify(restarted.events.slice(-3))}`);
   }
-
-  /// Starts `runbook run ARGS` with the released version, kills it at event `killAt`, and resumes it with the current
-  /// build and `resumeArgs`. Asserts that the resume succeeds without input, and repeats no finished step and no
-  /// successful once call. Returns the events of both sessions. The caller checks the side effects.
-  async resumesAfterUpgrade(args, { killAt, resumeArgs = [], ...options }) {
-    const status = await this.#interruptAndUpgrade(args, killAt, options);
-    // A killed process may have recorded events that it has not printed.
-    const readJournal = () => this.succeeds(['show', status.run], options);
-    if (status.state === 'ok') return readJournal(); // the run ended before the signal arrived
-
-    const after = await this.runbook(['resume', status.run, ...resumeArgs], options);
-    const where = `run ${args[0]}, killed at event ${killAt}, RUNBOOK_SEED=${seed}`;
-    assert.equal(after.exit, 0, `${where}: ${after.stderr}`);
-    const finished = new Set(status.steps.filter((step) => step.state === 'ok').map((step) => step.path));
-    assert.deepEqual(stepPaths(after.events).filter((path) => finished.has(path)), [], `${where}: finished steps ran again`);
-    const events = await readJournal();
-    assert.deepEqual(repeatedCalls(events), [], `${where}: once calls were repeated`);
-    return events;
-  }
-}
-
-function repeatedCalls(events) {
-  const succeeded = new Set(events.filter((event) => event.type === 'call.ended' && !event.error).map((event) => event.call));
-  const keys = events
-    .filter((event) => event.type === 'call.begun' && succeeded.has(event.seq))
-    .map((event) => `${event.step}: ${event.primitive} ${event.fingerprint} ${event.occurrence}`);
-  return keys.filter((key, index) => keys.indexOf(key) !== index);
 }

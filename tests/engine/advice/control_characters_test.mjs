@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { Project, runbook } from '../../support/project.mjs';
 
 const VALUE = "one\ntwo\r\tthree\x1b[31m it's \\n \\' \x017 100%0A é";
-const CONTROL = /[\x00-\x1f\x7f-\x9f]/;
+const CONTROL = /\p{Cc}/u;
 
 // The failure follows a step that has used the parameter, so the reports offer to start again.
 const RECIPE = `local p = recipe { params = { t = param.string {} } }
