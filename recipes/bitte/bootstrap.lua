@@ -110,6 +110,7 @@ else
   step('update .gitignore', REPEAT, function() repository.ignore_secrets(repo) end)
   flake = step('inspect the repository', EDITABLE, function() return repository.inspect(repo) end)
 end
+-- Generation C is the bitte of March to October 2021, which has Consul ACLs and keeps its state in an HTTP backend.
 local is_generation_c = repository.generation(flake) == 'C'
 
 local backend = workspaces.choose_backend(repo, p, flake.backend)

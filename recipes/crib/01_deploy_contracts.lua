@@ -62,7 +62,7 @@ local signer_nodes = nodes.taking_part(members, p.include_bootstrap)
 
 local found = step('find deployed contracts', { on_replay = 'repeat' }, function()
   local existing = p.fresh_contracts and {} or contracts.find(chain, place, p.artefacts, cluster, kinds)
-  bytecode.check(p, chain, existing, kinds)
+  bytecode.check(p, chain, existing, kinds) -- also fails if only_set_config lacks a contract
   if existing.ocr3 then
     local live = configuration.on_chain(chain, existing.ocr3.address, p.era)
     existing.ocr3.signers, existing.config_block = live.set and live.set.signers, live.block

@@ -25,11 +25,6 @@ export function killPoints(t, name, events, count = killCount(3)) {
   return sample;
 }
 
-/// The sorted paths of the steps that `events` start.
-export function stepPaths(events) {
-  return [...new Set(events.filter((event) => event.type === 'step.started').map((event) => event.step))].sort();
-}
-
 // The formats 3 and 4 have the same tables.
 const TO_FORMAT_3 = `
 import sqlite3, sys
