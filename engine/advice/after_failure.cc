@@ -14,8 +14,10 @@
 #include "engine/advice/repeating_commands.h"
 #include "engine/advice/suggested_commands.h"
 #include "engine/base/error.h"
+#include "engine/base/formats/decoded_result.h"
 #include "engine/base/path.h"
 #include "engine/journal/next_session.h"
+#include "engine/journal/open_call.h"
 #include "engine/journal/rewind.h"
 #include "engine/journal/shown_step.h"
 #include "engine/journal/stops/failed_command.h"
@@ -243,9 +245,36 @@ std::optional<RankedAnswer> repair_of_error(const RunState& state, const std::st
                          : rerun_suggestion(state, run, {step->path}, repair->meaning);
 }
 
+/// A resume replays a call that was marked as done, so only another mark can supply its result.
+void add_mark_with_result(RankedAnswers& steps, const RunState& state, const std::string& run,
+                          const StepState& failed) {
+  for (std::size_t index = state.calls.size(); index-- > 0;) {
+    const CallState& call = state.calls[index];
+    if (call.step != failed.path || call.forgotten || !call.said_done.value_or(false)) {
+      continue;
+    }
+    const Json result = call.result.empty() ? Json() : call.result.parse();
+    const bool lacks_value = lacks_decoded_value(call.arguments, result);
+    if (lacks_value || result.is_null()) {
+      RankedAnswer mark = mark_suggestion(
+          run, failed.path, "call-done",
+          fmt::format("if the step uses the result of {}: supplies it {}; then resume",
+                      call_command(call),
+                      lacks_value ? fmt::format("as '{}'", kDecodedResultForm)
+                                  : "('{}' if no field matters)"));
+      mark.options.insert(mark.options.begin(), {"--result JSON"});
+      steps.push_back(std::move(mark));
+    }
+    return;
+  }
+}
+
 /// Adds the alternatives to a resume after a step of the recipe has failed.
 void add_alternatives(RankedAnswers& steps, const RunState& state, const std::string& run,
                       const StepState& failed) {
+  if (partly_done_call(state, failed) == nullptr) {  // otherwise, a mark would mean that call
+    add_mark_with_result(steps, state, run, failed);
+  }
   for (const Rollback& rollback : open_rollbacks(state)) {
     steps.push_back(
         rewind_suggestion(state, run, rollback.restart, "if the change was rolled back"));

@@ -193,6 +193,18 @@ CommandLine::Option typed_option(std::string_view flag, const std::string& value
   return option_with_value(flag, value);
 }
 
+std::optional<std::string> option_value(const CommandLine::Option& option) {
+  const std::size_t space = option.flag.find(' ');
+  if (space == std::string::npos) {
+    return option.step + option.suffix;
+  }
+  const std::string_view typed = std::string_view(option.flag).substr(space + 1);
+  const std::string value = shell_word(typed) == typed
+                                ? std::string(typed)
+                                : next_word(std::string_view(option.flag).substr(space)).value;
+  return shell_word(value) == typed ? std::optional(value) : std::nullopt;
+}
+
 CommandLine::Options parse_options(const std::string& flags) {
   const std::string text = " " + flags;
   std::string_view rest = text;

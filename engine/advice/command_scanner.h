@@ -21,6 +21,9 @@ bool lacks_run(const CommandLine& found, std::string_view rest, const std::strin
 std::vector<CommandLine> commands_in(std::string_view text);
 /// Returns an option as it was typed. Its value is a step if the flag takes one.
 CommandLine::Option typed_option(std::string_view flag, const std::string& value);
+/// Returns the argument that a shell passes after the option's name: empty for a flag, and nothing
+/// unless it is a single literal word.
+std::optional<std::string> option_value(const CommandLine::Option& option);
 /// Reads options that a session has recorded as text.
 CommandLine::Options parse_options(const std::string& flags);
 

@@ -110,7 +110,7 @@ RankedAnswers as_printed(const RunState& state, RankedAnswers steps, bool confir
 RankedAnswer status_suggestion(const std::string& run) {
   return {.command = "status",
           .run = run,
-          .meaning = "check the finished work first: no answer is known to be harmless",
+          .meaning = "check the finished work first",
           .is_choice = true};
 }
 

@@ -30,4 +30,10 @@ inline bool is_terraform_input(const std::string& path) {
   });
 }
 
+/// Returns whether this is where they save a state that the backend has rejected. They never load
+/// it.
+inline bool is_terraform_errored_state(const std::string& path) {
+  return path.substr(path.rfind('/') + 1) == "errored.tfstate";
+}
+
 }  // namespace runbook

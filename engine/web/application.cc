@@ -28,6 +28,7 @@
 #include "engine/web/actions/permitted_actions.h"
 #include "engine/web/model/log_window.h"
 #include "engine/web/pages/action_forms.h"
+#include "engine/web/pages/conflict_forms.h"
 #include "engine/web/pages/recipe_pages.h"
 #include "engine/web/pages/rich_text.h"
 #include "engine/web/pages/run_details.h"
@@ -283,7 +284,15 @@ Response Application::perform(const User& user, const Fields& form) {
     return json_response({{"html", plan_html(result).markup()}});
   }
   if (result.exit != 0) {
-    return json_response({{"error", result.errors}}, 409);
+    Json body = {{"error", result.errors}};
+    if (result.rejection.has_selectable()) {
+      runs_.locked([&] {
+        LiveRun& run = runs_.updated(form.text("run"));
+        run.rejection = result.rejection;
+        body["answers"] = answer_fields(site_, run.view(runs_.store()), run.rejection).markup();
+      });
+    }
+    return json_response(body, 409);
   }
   if (action.resume) {
     resume_after(user, form.text("run"), action);

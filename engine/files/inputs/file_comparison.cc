@@ -261,6 +261,9 @@ bool FileComparison::is_ignored(const std::string& name) {
 
 // Without a repository, nothing tells sources from scratch files, so all count as ignored.
 bool FileComparison::counts_as_new(const std::string& name, const Baseline& before) {
+  if (is_terraform_errored_state(name)) {
+    return false;
+  }
   const auto is_left_out = [this](const std::string& file) {
     return !checkout_.has_repository() || is_ignored(file);
   };

@@ -21,6 +21,7 @@
 #include "engine/journal/next_session.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/shown_step.h"
+#include "engine/view/errors/error_observer.h"
 #include "engine/view/errors/excerpt.h"
 #include "engine/view/resume_table.h"
 
@@ -239,6 +240,9 @@ std::string site_of(const Json& detail, const StepState* step) {
 }
 
 std::string error_lines(const Error& error, const StateOption& state_option) {
+  if (error_observer()) {
+    error_observer()(error);
+  }
   std::string text =
       fmt::format("error {}: {}\n", code_text(error.code), plain_text(error.message));
   if (const std::string site = site_of(error.detail, nullptr); !site.empty()) {

@@ -153,7 +153,10 @@ class Layout {
     const State state = node.step != nullptr && node.step->waits ? State::waiting : State::running;
     line.add(state_symbol(state, style_), state_color(state)).add(" ");
     const std::size_t name = name_columns(frame_.size.columns);
-    const std::string label = screen_text(last_segment(node.path), style_.unicode);
+    const std::string_view segment = last_segment(node.path);
+    const bool is_item = node.step != nullptr && node.step->kind == Kind::item;
+    const std::string label =
+        screen_text(is_item ? unescape_key(segment) : std::string(segment), style_.unicode);
     line.add(cut_middle(label, name + 2 - std::min(line.columns(), name), style_.unicode));
     return line;
   }

@@ -18,6 +18,7 @@
 #include "engine/session/opened_run.h"
 #include "engine/session/prepared_run.h"
 #include "engine/web/actions/permitted_actions.h"
+#include "engine/web/model/offered_answers.h"
 #include "engine/web/model/recipes.h"
 #include "engine/web/model/resume_needs.h"
 
@@ -92,8 +93,8 @@ bool cancel_needs_secrets(Store& store, const RunView& run) {
 class RunActionReader {
  public:
   RunActionReader(const Site& site, Store& store, const RunView& run, const User& user,
-                  const Fields& form)
-      : site_(site), store_(store), run_(run), user_(user), form_(form) {}
+                  const Fields& form, const OfferedAnswers& rejection)
+      : site_(site), store_(store), run_(run), user_(user), form_(form), rejection_(rejection) {}
 
   Action read() {
     const std::string& name = form_.text("action");
@@ -255,6 +256,25 @@ class RunActionReader {
     }
   }
 
+  void add_chosen_answer() {
+    std::vector<OfferedAnswer> answers = recorded_answers(run_.state, run_.facts).answers;
+    answers.insert(answers.end(), rejection_.answers.begin(), rejection_.answers.end());
+    const auto chosen = std::ranges::find(answers, form_.text("choice"), &OfferedAnswer::id);
+    if (chosen == answers.end() || !chosen->options) {
+      throw stale_form_error("the list of answers");
+    }
+    for (const auto& [name, value] : *chosen->options) {
+      if (command().contains(name, value) || (name == "--yes" && command().is_plan)) {
+        continue;
+      }
+      if (value.empty()) {
+        command().add_flag(name);
+      } else {
+        command().add_option(name, value, run_.text.line(value));
+      }
+    }
+  }
+
   void require_secrets(const ResumeNeeds& needs, const char* problem) {
     for (const MissingSecret& secret : needs.secrets) {
       if (secret.variable.empty() && !form_.has("s." + secret.field.name)) {
@@ -300,12 +320,12 @@ class RunActionReader {
     for (const char* name : {"retry-failed", "accept-changes", "accept-files", "host-gone"}) {
       add_checkbox(command(), form_, name);
     }
-    if (form_.has("repeat")) {
-      const std::string step = unconfirmed_step(run_.state);
-      command().add_option("--repeat", step, run_.text.line(step));
-    }
     add_conflict_answers();
     add_session(command(), needs);
+    if (form_.has("choice")) {
+      add_chosen_answer();
+    }
+    command().resumed_run = command().is_plan ? "" : run_.id;
   }
 
   const Site& site_;
@@ -313,6 +333,7 @@ class RunActionReader {
   const RunView& run_;
   const User& user_;
   const Fields& form_;
+  const OfferedAnswers& rejection_;
   Action action_;
 };
 
@@ -325,7 +346,9 @@ Action read_action(const Site& site, Runs& runs, const User& user, const Fields&
   }
   Action action;
   runs.locked([&] {
-    action = RunActionReader(site, runs.store(), runs.current(form.text("run")), user, form).read();
+    LiveRun& run = runs.updated(form.text("run"));
+    action = RunActionReader(site, runs.store(), run.view(runs.store()), user, form, run.rejection)
+                 .read();
   });
   return action;
 }

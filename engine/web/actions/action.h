@@ -2,8 +2,8 @@
 // Translates a submitted form into the commands that carry it out.
 //
 // Fields: action, run, head, step (its number), recipe, profile, cluster, reason, as, result, the
-// checkboxes, p.NAME for a parameter or an answer, s.NAME for a secret that a resume needs, and
-// c.STEP for the answer to a replay conflict.
+// checkboxes, p.NAME for a parameter or an answer, s.NAME for a secret that a resume needs,
+// c.STEP for the answer to a replay conflict, and choice for the ID of any other answer.
 
 #include <map>
 #include <optional>

@@ -6,10 +6,12 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <csignal>
 #include <cstddef>
+#include <cstdio>
 #include <cstdlib>
 #include <string>
 #include <string_view>
@@ -27,6 +29,7 @@
 #include "engine/io/process/program.h"
 #include "engine/io/process/pwd_variable.h"
 #include "engine/session/answer_obstacles.h"
+#include "engine/view/errors/error_observer.h"
 
 namespace runbook::web {
 
@@ -52,15 +55,24 @@ std::string read_to_end(int fd) {
   return text;
 }
 
+struct CommandProcess {
+  int pid = 0;
+  FileDescriptor output, errors;
+  std::string next_lines{};  ///< see print_next()
+  Json rejection = nullptr;  ///< see report_rejections()
+};
+
 /// Reads events, and returns true at the start of a session. The command ignores a closed pipe.
-bool wait_for_session(int fd, const std::string& command, std::string& run,
-                      std::string& next_lines) {
-  for (std::string text; read_more(fd, text);) {
+bool wait_for_session(CommandProcess& process, const std::string& command, std::string& run) {
+  for (std::string text; read_more(process.output.get(), text);) {
     for (std::size_t end = text.find('\n'); end != std::string::npos; end = text.find('\n')) {
       const Json event = Json::parse(text.substr(0, end), nullptr, false);
       text.erase(0, end + 1);
       run = event.contains("run") ? string_field(event, "run") : run;
-      next_lines += string_field(event, "next_lines");
+      process.next_lines += string_field(event, "next_lines");
+      if (event.contains("rejection")) {
+        process.rejection = event.at("rejection");
+      }
       // `run` may first cancel an interrupted run that had --cancel-on-failure.
       if (string_field(event, "type") == "session.started" &&
           (command != "run" || !event.value("resumed", false))) {
@@ -71,18 +83,13 @@ bool wait_for_session(int fd, const std::string& command, std::string& run,
   return false;
 }
 
-struct CommandProcess {
-  int pid = 0;
-  FileDescriptor output, errors;
-  std::string next_lines{};  ///< see print_next()
-};
-
 CommandProcess start_command_process(const Site& site, const User& user,
                                      const Invocation& invocation) {
   const FileDescriptor input = memory_file(dump_json({{"arguments", invocation.arguments()},
                                                       {"variables", invocation.variables},
                                                       {"user", user.is_proxied ? user.name : ""},
-                                                      {"groups", user.groups}}));
+                                                      {"groups", user.groups},
+                                                      {"resumed_run", invocation.resumed_run}}));
   std::array<int, 2> pipe{};
   if (::pipe2(pipe.data(), O_CLOEXEC) != 0) {
     throw_spawn_failed("runbook", "cannot create a pipe", errno);
@@ -133,6 +140,14 @@ CommandResult reap(const Site& site, const CommandProcess& process, const Invoca
     result.message.pop_back();
   }
   result.errors += plain_text(redactor.redact(process.next_lines));
+  result.rejection = read_rejection(process.rejection);
+  const auto redact = [&redactor](std::string& text) { text = redactor.redact(text); };
+  redact(result.rejection.heading);
+  std::ranges::for_each(result.rejection.findings, redact);
+  for (OfferedAnswer& answer : result.rejection.answers) {
+    redact(answer.meaning);
+    redact(answer.command);
+  }
   const std::string ending = fmt::format("runbook {} (pid {}) exited with code {}",
                                          invocation.command, process.pid, result.exit);
   if (invocation.is_logged) {
@@ -144,7 +159,27 @@ CommandResult reap(const Site& site, const CommandProcess& process, const Invoca
   return result;
 }
 
+/// Prints the answers of each error that is reported. The server stops reading once a session
+/// starts.
+void report_rejections(const std::string& run) {
+  error_observer() = [run](const Error& error) {
+    const Json line = {{"rejection", rejection_json(error, run)}};
+    ::dprintf(STDOUT_FILENO, "%s\n",
+              line.dump(-1, ' ', false, Json::error_handler_t::replace).c_str());
+  };
+}
+
 }  // namespace
+
+bool Invocation::contains(const std::string& name, const std::string& value) const {
+  for (std::size_t i = 0; i < options_.size(); ++i) {
+    const bool has_value = value.empty() || (i + 1 < options_.size() && options_[i + 1] == value);
+    if ((options_[i] == name && has_value) || options_[i].starts_with(name + "=")) {
+      return true;
+    }
+  }
+  return false;
+}
 
 void Invocation::add_argument(const std::string& value, const std::string& shown) {
   positionals_.push_back(value);
@@ -198,8 +233,7 @@ CommandResult execute_command(const Site& site, const User& user, Invocation inv
   std::string run;
   std::string output = invocation.is_plan ? read_to_end(process.output.get()) : "";
   const bool has_session =
-      !invocation.is_plan &&
-      wait_for_session(process.output.get(), invocation.command, run, process.next_lines);
+      !invocation.is_plan && wait_for_session(process, invocation.command, run);
   process.output.reset();
   CommandResult result;
   if (has_session) {
@@ -223,6 +257,9 @@ std::vector<std::string> receive_command() {
                    request.at("groups").get<std::vector<std::string>>());
   for (const auto& [name, value] : request.at("variables").items()) {
     ::setenv(name.c_str(), value.get<std::string>().c_str(), 1);
+  }
+  if (const std::string& run = string_field(request, "resumed_run"); !run.empty()) {
+    report_rejections(run);
   }
   return request.at("arguments").get<std::vector<std::string>>();
 }

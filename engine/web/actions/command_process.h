@@ -11,6 +11,7 @@
 
 #include "engine/advice/suggested_commands.h"
 #include "engine/web/http/access.h"
+#include "engine/web/model/offered_answers.h"
 #include "engine/web/model/site.h"
 
 namespace runbook::web {
@@ -23,12 +24,16 @@ class Invocation {
   bool is_plan = false;  ///< or another command that only reads, and whose output is needed
   bool is_logged = true;
   bool follows_answer = false;  ///< RunOptions::follows_answer
+  std::string resumed_run;      ///< if set, a rejection fills CommandResult::rejection
 
   /// Adds a positional argument. It is displayed as `shown`, unless that is empty.
   void add_argument(const std::string& value, const std::string& shown = {});
   /// Adds an option likewise, unless its value is empty.
   void add_option(const std::string& name, const std::string& value, const std::string& shown = {});
   void add_flag(const std::string& name);
+  /// Returns whether the command has this option with this value, or as one word NAME=VALUE with
+  /// any.
+  bool contains(const std::string& name, const std::string& value) const;
   /// Adds options that only the server needs, and that are not displayed.
   void add_hidden(const std::vector<std::string>& options);
 
@@ -46,6 +51,7 @@ struct CommandResult {
   std::string errors;   ///< standard error
   std::string message;  ///< `errors` without what to type next
   std::string run;      ///< from the events that the command printed
+  OfferedAnswers rejection;
 };
 
 /// Returns when the command exits or has started a session; that counts as exit code 0. Throws

@@ -19,8 +19,8 @@ export async function request(path, options = {}) {
   const isPage = response.headers.get('Content-Type')?.startsWith('text/html');
   if (response.ok && !isPage) return response;
   const { status } = response;
-  const { error, problems } = await response.json().catch(() => ({}));
-  if (error !== undefined) throw Object.assign(new Error(error), { status, problems });
+  const { error, problems, answers } = await response.json().catch(() => ({}));
+  if (error !== undefined) throw Object.assign(new Error(error), { status, problems, answers });
   if (status === 413) throw Object.assign(new Error('The form is larger than 1 MiB.'), { status });
   throw new Error(status <= 403 ? 'Your login has expired. Reload the page.' : `The server is not available (HTTP ${status}).`);
 }

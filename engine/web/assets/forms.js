@@ -43,6 +43,15 @@ function showProblems(form, problems = {}) {
   form.querySelector('[aria-invalid=true]')?.focus();
 }
 
+/** Shows the answers to a rejected resume, of which none is selected. */
+function showAnswers(form, html) {
+  const answers = form.querySelector('.answers');
+  answers.innerHTML = html;
+  answers.querySelector('input').focus();
+  answers.scrollIntoView({ block: 'nearest' });
+  showCommand(form);
+}
+
 /** The server executes a key only once. The button keeps it until the outcome is known, so a retry is safe. */
 async function send(form, button) {
   button.key ??= crypto.getRandomValues(new Uint32Array(4)).join('-');
@@ -74,9 +83,10 @@ export async function submit(form, button, { done, report }) {
     else response.scrollIntoView({ block: 'nearest' });
   } catch (error) {
     if (!form.isConnected) report(error.message);
-    response.replaceChildren(element('pre', 'problem', error.message));
+    response.replaceChildren(element('pre', 'problem', error.answers ? 'The run was not resumed. Choose an answer above.' : error.message));
     response.scrollIntoView({ block: 'nearest' });
     showProblems(form, error.problems);
+    if (error.answers) showAnswers(form, error.answers);
   } finally {
     form.inProgress = button.ariaDisabled = false;
   }

@@ -13,6 +13,7 @@
 #include "engine/journal/run_state.h"
 #include "engine/journal/shown_step.h"
 #include "engine/report/report_steps.h"
+#include "engine/web/model/offered_answers.h"
 #include "engine/web/model/run_outline.h"
 #include "engine/web/model/site.h"
 #include "engine/web/model/step_tree.h"
@@ -70,6 +71,8 @@ class LiveRun {
 
   /// Responses that were rendered from this version, by user and query.
   std::map<std::string, std::string> rendered;
+  /// The answers to the last resume that was rejected before it could record anything.
+  OfferedAnswers rejection;
 
  private:
   void read_new_events(Store& store);

@@ -15,6 +15,7 @@
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/load.h"
 #include "engine/journal/shown_step.h"
+#include "engine/journal/stops/open_conflicts.h"
 #include "engine/journal/waits/suspended_waits.h"
 #include "engine/session/opened_run.h"
 #include "engine/view/errors/stop_reason.h"
@@ -181,7 +182,8 @@ RunStatus Runs::status(const RunRow& row) {
         site_.redactor(row.id, run.state())->redact(status_detail(run, shown, asking));
     return statuses_[key] = {
                shown, one_line(detail, 160), is_cancelled_by_failure(run.state()),
-               asking == nullptr ? 0 : run.state().questions.at(asking->path).asked.expires};
+               asking == nullptr ? 0 : run.state().questions.at(asking->path).asked.expires,
+               shown == "unknown" && !unanswered_conflicts(run.state()).empty()};
   } catch (const Error& error) {  // one damaged or pruned run must not hide the others
     if (error.code == Code::store_unreachable) {
       throw;

@@ -18,7 +18,8 @@ struct RunStatus {
   std::string state;   ///< a phase, or "submitted"
   std::string detail;  ///< where and why it has stopped; may be empty
   bool is_cancelled_by_failure = false;
-  Timestamp expires = 0;  ///< when the question in `detail` does; 0: never
+  Timestamp expires = 0;        ///< when the question in `detail` does; 0: never
+  bool needs_decision = false;  ///< it has stopped at a conflict
 };
 
 /// Who started a run, and with which inputs it last executed.

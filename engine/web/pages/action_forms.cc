@@ -118,8 +118,10 @@ DialogParts resume_dialog(const Site& site, Store& store, const RunView& run, co
     throw Error(Code::run_changed, "the run has already been resumed", "nothing was changed");
   }
   const ResumeNeeds needs = resume_needs(site, store, run);
-  Html body = html("{}{}{}", {conflict_fields(site, store, run, query), resume_preview(run),
-                              hidden_field("sources", needs.sources)});
+  Html body = html(R"({}<div class="answers">{}</div>{}{})",
+                   {conflict_fields(site, store, run, query),
+                    answer_fields(site, run, recorded_answers(run.state, run.facts)),
+                    resume_preview(run), hidden_field("sources", needs.sources)});
   if (!held_failures(run.state).empty()) {
     body += checkbox_field("retry-failed", "Also retry the failed items");
   } else if (const std::size_t count = tolerated_items(run.state).size(); count > 0) {

@@ -102,4 +102,34 @@ Html conflict_fields(const Site& site, Store& store, const RunView& run, const F
   return fields;
 }
 
+Html answer_fields(const Site& site, const RunView& run, const OfferedAnswers& offered) {
+  if (offered.answers.empty()) {
+    return {};
+  }
+  Html fields;
+  for (const std::string& finding : offered.findings) {
+    fields += html("<p>{}</p>", {run.text.block(finding, std::string::npos)});
+  }
+  fields += html_if("<p>{}</p>", offered.is_choice ? kMustChoose : "");
+  for (const OfferedAnswer& answer : offered.answers) {
+    std::string meaning = run.text.block(answer.meaning, std::string::npos);
+    if (!meaning.empty()) {
+      meaning.front() =
+          static_cast<char>(std::toupper(static_cast<unsigned char>(meaning.front())));
+    }
+    const Html command =
+        html_if("<br><code>{}</code>",
+                run.text.block(site.state_option.put_into(answer.command), std::string::npos));
+    fields +=
+        answer.options
+            ? html(
+                  R"(<label class="choice"><input type="radio" name="choice" value="{}"><span>{}{}</span></label>)",
+                  {answer.id(), html_if("{}.", meaning), command})
+            : html("<p>{}{}{}</p>",
+                   {meaning, command.empty() ? "." : " (on the command line):", command});
+  }
+  return html("<fieldset><legend>{}</legend>{}</fieldset>",
+              {run.text.block(offered.heading, std::string::npos), fields});
+}
+
 }  // namespace runbook::web

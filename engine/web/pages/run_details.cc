@@ -120,7 +120,8 @@ Html error_alert(const RunView& run, const User& user, const ReportError& error)
                  {run.text.value(detail["file"]), run.text.value(detail["line"])});
   }
   const bool is_conflict =
-      error.state == "unknown" && error.code == code_text(Code::replay_conflict);
+      error.state != "failed" && (error.code == code_text(Code::replay_conflict) ||
+                                  error.code == code_text(Code::step_renamed));
   return alert_box(error.state,
                    html(R"({} <span class="muted">{} {}</span>)",
                         {title, is_conflict ? "needs a decision" : error.state, error.code}),

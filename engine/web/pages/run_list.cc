@@ -58,6 +58,7 @@ Html origin_html(const RunOrigin& origin) {
 
 Html run_row(const RunRow& row, const RunStatus& status, const RunOrigin& origin, Timestamp now) {
   const std::string style = status.is_cancelled_by_failure ? "failed" : status.state;
+  const std::string label = status.needs_decision ? "needs a decision" : status.state;
   return html(
       R"(<li class="run" id="run-{}">{}<div class="what"><a href="?run={}"><b>{}</b> <span class="id">{}</span></a>)"
       R"(<div>{}</div><div class="muted">{}{}{}</div>{}</div><span class="badge {}">{}</span>)"
@@ -65,7 +66,7 @@ Html run_row(const RunRow& row, const RunStatus& status, const RunOrigin& origin
       {row.id, state_icon(style), row.id, row.name, row.id, origin_html(origin), row.recipe,
        html_if(" for {}", row.once_for), html_if(" · {}", origin.user),
        html_if(R"(<div class="detail">{}</div>)", status.detail), style,
-       status.is_cancelled_by_failure ? "failed, cancelled" : status.state,
+       status.is_cancelled_by_failure ? "failed, cancelled" : label,
        relative_time(row.created, now),
        report_duration(row.created, status.state == "running" ? now : row.updated)});
 }

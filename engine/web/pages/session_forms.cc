@@ -127,14 +127,6 @@ Html resume_choices(const RunView& run, const ResumeNeeds& needs) {
   } else if (needs.has_newer_run) {
     fields += checkbox_field("accept-changes", "Resume although a later run has succeeded");
   }
-  if (const std::string step = unconfirmed_step(run.state);
-      !step.empty() && run.state.error.value(Json::json_pointer("/detail/looks_done"), false)) {
-    fields += checkbox_field(
-        "repeat",
-        html(
-            "Run the failed command in <b>{}</b> again, although its probe reports that it is done",
-            {run.step_name(step)}));
-  }
   if (needs.is_elsewhere && !runs_on_cluster(run.state)) {
     fields += restoration_field(run.state);
   }

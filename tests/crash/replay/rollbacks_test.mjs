@@ -256,7 +256,7 @@ test('a suggested rewind says that an interrupted rollback must be marked first'
   const project = await killedInRollback(t);
   await asks(project, 'caught_failure');
   const { report } = await asks(project, 'rollback', 'resume --repeat check');
-  assert.match(report, /runbook rewind .*# after you mark the interrupted call/);
+  assert.match(report, /After you mark the interrupted call.*\n +runbook rewind /);
 });
 
 for (const [corrected, channel] of [['channel', "fs.read 'channel'"], ['a.lua', "'stabel'"]]) {

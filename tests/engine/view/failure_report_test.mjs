@@ -13,30 +13,6 @@ function projectWith(t, steps) {
   return project;
 }
 
-const ASK = "local host = ask('q', { host = param.string {} }).host";
-const CREATE = "sh('echo ' .. host .. ' >>hosts')";
-const CHECK = "assert(host == 'good')";
-const askAgain = (output) => output.match(/answer to "q" was wrong.*\s+runbook (.*)/)[1].split(' ');
-
-test('a failure directly after an answer offers to ask again, but not to scripts', async (t) => {
-  const project = projectWith(t, `${ASK} step('use', function() ${CHECK} end)`);
-  const command = askAgain(await project.exits(1, 'run', 'r.lua', '--answer', 'q.host=bad'));
-  assert.deepEqual(command.slice(-2), ['--rerun', 'q']);
-  assert.doesNotMatch(await project.exits(1, 'resume', '-o', 'quiet'), /--rerun q/);
-  await project.exits(0, ...command, '--answer', 'q.host=good');
-});
-
-for (const [work, between] of [['step', "end) step('use', function()"], ['call', '']]) {
-  test(`asking again also repeats a ${work} that has finished with the old answer`, async (t) => {
-    const project = projectWith(t, `${ASK} step('create', function() ${CREATE} ${between} ${CHECK} end)`);
-    assert.doesNotMatch(await project.exits(1, 'run', 'r.lua', '--answer', 'q.host=bad'), /--rerun q/);
-    const { output } = await project.runbook('status', '@last');
-    assert.match(output, /was wrong.*repeats "create"/);
-    await project.exits(0, ...askAgain(output), '--answer', 'q.host=good');
-    assert.equal(project.read('hosts'), 'bad\ngood\n');
-  });
-}
-
 test('an error in a helper also has the line of its step', async (t) => {
   const report = (call) => projectWith(t, `local function helper() sh 'false' end
     step('a', function()\n${call} end)`).exits(1, 'run', 'r.lua');

@@ -11,6 +11,7 @@ import { corrected } from '../files/inputs/checkout.mjs';
 import { assertAccessible, launchChromium } from '../report/chromium.mjs';
 import { releaseProject } from './release.mjs';
 import { killSession, serve, servedJob, startJob, status, writeJob } from './server.mjs';
+import { outcome, printedOutcome, projectBefore, STOPS } from './stops.mjs';
 
 const browser = await launchChromium();
 after(() => browser.close());
@@ -312,3 +313,22 @@ test('a notice does not capitalize the name that it starts with', async (t) => {
   const notice = page.locator('dialog .notice').first();
   assert.equal(await notice.evaluate((element) => getComputedStyle(element, '::first-letter').textTransform), 'none');
 });
+
+for (const stop of STOPS) {
+  test(`${stop.name} in the resume form, as by the printed command`, async (t) => {
+    const project = await projectBefore(t, stop);
+    const page = await open(t, await serve(project), `?run=${(await status(project)).run}`);
+    await press(page, 'Resume…');
+    await press(page, 'Resume');
+    if (stop.isRecorded) {
+      await see(page, 'needs a decision');
+      await press(page, 'Resume…');
+    }
+    await page.getByRole('radio', { name: stop.option }).check();
+    await see(page, stop.option, 'dialog .equivalent');
+    await assertAccessible(page);
+    await press(page, 'Resume');
+    await see(page, 'Succeeded in');
+    assert.deepEqual(await outcome(project), await printedOutcome(t, stop));
+  });
+}

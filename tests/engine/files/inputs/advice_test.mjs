@@ -18,7 +18,7 @@ test('a failed command has three choices, which include call-done, and status ha
   const page = await (await serve(project)).shows(run, /call-done/);
   assert.equal(/<ul class="next">.*?<\/ul>/s.exec(page)[0].match(/<li>/g).length, 3);
 
-  const [withResult] = advice(await project.follow(1, commands[1]));
+  const [, withResult] = advice(await project.follow(1, commands[1]));
   assert.match(withResult, /--result JSON.*'\{\}' if no field matters/);
   await project.follow(0, withResult.replace('JSON', "'{}'"));
   assert.deepEqual(project.lines('ledger'), ['paid']);

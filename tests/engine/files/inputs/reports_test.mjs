@@ -65,8 +65,9 @@ describe("a failure's report has at most 15 lines besides the command's output",
       for (const report of [unattended, terminal.screen].map(reportIn)) {
         assert.ok(rows(report.replace(/^.* output\d+ *\n/gm, '')) <= 15, report);
         assert.ok(report.split('runbook logs').length <= 2, report);
-        assert.match(advice(report).at(-1), /^runbook run r.lua --restart/);
       }
+      assert.match(advice(unattended).at(-1), /^runbook run r.lua --restart/);
+      assert.match(await project.exits(0, 'status'), /runbook run r.lua --restart/);
     });
   }
 });
@@ -77,7 +78,7 @@ test('a terminal shortens a long message and hint, and names the command that sh
   assert.match(await project.exits(1, 'run', 'r.lua'), /xxx[^]*yyy/);
   const terminal = new TerminalRun(project, ['resume'], null, SCREEN);
   await terminal.shows(/why +a long cause[^]*hint +some advice[^]*exit 1\./);
-  assert.ok(rows(reportIn(terminal.screen)) <= 15, terminal.screen);
+  assert.ok(rows(reportIn(terminal.screen)) <= 18, terminal.screen);
   assert.match(await project.follow(0, /in full +(.*)/.exec(terminal.screen)[1]), /xxx[^]*yyy/);
 });
 

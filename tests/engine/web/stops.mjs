@@ -1,0 +1,47 @@
+// Stops that a resume from the web UI can answer, and the same stops answered on the command line.
+import assert from 'node:assert/strict';
+import { Project, runbook } from '../../support/project.mjs';
+import { commandLines } from '../stops/printed_commands.mjs';
+import { status } from './server.mjs';
+
+const ODD = "it's <b>new</b>";
+const recipe = (name) => `local p = recipe { params = { v = param.string { env = 'V' } } }
+step("${name}", function() require('process').run { 'sh', '-c', 'echo ' .. p.v .. ' >>ledger' } end)
+step('check', function() assert(require('fs').exists 'fixed') end)`;
+
+const rename = (project) => project.write('job.lua', recipe(ODD));
+const changeVariable = (project) => (project.env.V = 'two');
+
+/** `isRecorded`: a session starts and stops. Otherwise the resume is rejected. */
+export const STOPS = [
+  { name: 'a renamed step is kept', change: rename, isRecorded: true, option: '--same', ledger: ['one'] },
+  { name: 'a renamed step is new', change: rename, isRecorded: true, option: '--removed', ledger: ['one', 'one'] },
+  { name: 'a changed parameter is applied', change: changeVariable, option: '--from', ledger: ['one', 'two'] },
+  { name: 'a changed parameter is kept', change: changeVariable, option: '--keep', ledger: ['one'] },
+];
+
+/** Returns a project whose failed run stops at its next resume. */
+export async function projectBefore(t, { change }) {
+  const project = new Project(t, { V: 'one' });
+  project.write('job.lua', recipe('pay'));
+  await project.exits(1, 'run', 'job.lua');
+  project.write('fixed', '');
+  change(project);
+  return project;
+}
+
+export async function outcome(project) {
+  const { state, steps } = await status(project);
+  return { state, steps: steps.map((step) => [step.path, step.state]), ledger: project.lines('ledger') };
+}
+
+/** Returns the outcome of the printed command. */
+export async function printedOutcome(t, stop) {
+  const project = await projectBefore(t, stop);
+  project.install('runbook', `exec '${runbook}' "$@"`);
+  const line = commandLines(await project.exits(12, 'resume')).find((one) => one.includes(stop.option));
+  const { code, output } = await project.start('sh', '-c', line).ended;
+  assert.equal(code, 0, output);
+  assert.deepEqual(project.lines('ledger'), stop.ledger);
+  return outcome(project);
+}
