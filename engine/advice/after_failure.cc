@@ -248,6 +248,10 @@ std::optional<RankedAnswer> repair_of_error(const RunState& state, const std::st
 /// A resume replays a call that was marked as done, so only another mark can supply its result.
 void add_mark_with_result(RankedAnswers& steps, const RunState& state, const std::string& run,
                           const StepState& failed) {
+  const bool fails_again = Error::from_json(state.error).detail.contains("replayed");
+  if (!fails_again && partly_done_call(state, failed) != nullptr) {
+    return;  // a mark would mean that call
+  }
   for (std::size_t index = state.calls.size(); index-- > 0;) {
     const CallState& call = state.calls[index];
     if (call.step != failed.path || call.forgotten || !call.said_done.value_or(false)) {
@@ -263,7 +267,7 @@ void add_mark_with_result(RankedAnswers& steps, const RunState& state, const std
                       lacks_value ? fmt::format("as '{}'", kDecodedResultForm)
                                   : "('{}' if no field matters)"));
       mark.options.insert(mark.options.begin(), {"--result JSON"});
-      steps.push_back(std::move(mark));
+      steps.insert(fails_again ? steps.begin() : steps.end(), std::move(mark));
     }
     return;
   }
@@ -272,9 +276,7 @@ void add_mark_with_result(RankedAnswers& steps, const RunState& state, const std
 /// Adds the alternatives to a resume after a step of the recipe has failed.
 void add_alternatives(RankedAnswers& steps, const RunState& state, const std::string& run,
                       const StepState& failed) {
-  if (partly_done_call(state, failed) == nullptr) {  // otherwise, a mark would mean that call
-    add_mark_with_result(steps, state, run, failed);
-  }
+  add_mark_with_result(steps, state, run, failed);
   for (const Rollback& rollback : open_rollbacks(state)) {
     steps.push_back(
         rewind_suggestion(state, run, rollback.restart, "if the change was rolled back"));

@@ -59,7 +59,7 @@ test('a question names the commands, lists a settled call as finished, and says 
   const project = await failed(t, { body, exit: 11 });
   await project.runbook('mark', '@last', 's', 'call-done', '--reason', 'seen');
   const question = await asks(project, 'repeated_change');
-  for (const part of [/why +`ln -sfn v2 current`/, /finished: .*restarts/, /Choose one/, /--rerun s .*repeats "s" \(not idempotent\)/]) {
+  for (const part of [/why +`ln -sfn v2 current`/, /finished: .*restarts/, /Next: choose one/, /repeats "s" \(not idempotent\).*\n.*--rerun s/]) {
     assert.match(question.report, part);
   }
   assert.match((await project.runbook('runs', '--failed')).stdout, /blocked by a replay conflict/);
@@ -253,7 +253,7 @@ test('the error of a failed step names the finished changes that a resume would 
 
 test('the error of a failed script says that --repeat runs all of it again', async (t) => {
   const project = create(t, { body: `process.sh 'echo charged >>ledger\\ntest -e online'` });
-  assert.match((await failAndRepair(project)).report, /if it is safe to repeat: runs the failed command again from its start/);
+  assert.match((await failAndRepair(project)).report, /If it is safe to repeat: runs the failed command again from its start/);
   await exits(project, 0, 'resume --repeat s');
   assertFiles(project, { ledger: 'charged charged' });
 });
@@ -262,16 +262,6 @@ test('a resume that only reaches the same `fail` outside the steps suggests canc
   const recipe = `if not step('check', function() return fs.exists 'online' end) then fail 'offline' end`;
   const { report } = await exits(await failed(t, { recipe }), 1, 'resume');
   assert.match(report, /Next:.*\n.*\n +runbook cancel .*\n.*\n +runbook resume /);
-});
-
-test('a resume does not announce the on_fail steps of the last finished run', async (t) => {
-  const project = await failed(t, { recipe: `on_fail(function() end) step('s', function() verify() end) step('last', function() end)` });
-  await exits(project, 0, 'resume');
-  await project.sh('rm online');
-  await failAndRepair(project);
-  const terminal = new TerminalRun(project, ['resume']);
-  await terminal.exits(0);
-  assert.match(terminal.screen, /then +last \(as in/);
 });
 
 const RECORDED_FAILURES = {

@@ -113,6 +113,9 @@ function waitForSessions(project) {
   return waitUntil(async () => !(await isRunning()));
 }
 
+/** Returns the value of the answer in a resume form whose command has this option. */
+export const choiceWith = (html, option) => html.split('<label').find((label) => label.includes(option)).match(/name="choice" value="(\w+)"/)[1];
+
 export async function status(project) {
   return JSON.parse((await project.runbook('status', '--output', 'json')).stdout);
 }

@@ -1,10 +1,8 @@
 // The resume form offers the answers to a stop, and accepts no others.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { serve, servedJob, status } from './server.mjs';
+import { choiceWith, serve, servedJob, status } from './server.mjs';
 import { outcome, printedOutcome, projectBefore, STOPS } from './stops.mjs';
-
-const choiceWith = (html, option) => html.split('<label').find((label) => label.includes(option)).match(/name="choice" value="(\w+)"/)[1];
 
 for (const stop of STOPS) {
   test(`${stop.name}, as by the printed command`, async (t) => {

@@ -4,7 +4,7 @@ import { Project, runbook } from '../../support/project.mjs';
 import { commandLines } from '../stops/printed_commands.mjs';
 import { status } from './server.mjs';
 
-const ODD = "it's <b>new</b>";
+const ODD = "it's <b>new";
 const recipe = (name) => `local p = recipe { params = { v = param.string { env = 'V' } } }
 step("${name}", function() require('process').run { 'sh', '-c', 'echo ' .. p.v .. ' >>ledger' } end)
 step('check', function() assert(require('fs').exists 'fixed') end)`;

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
-import { serve, status } from '../../web/server.mjs';
+import { choiceWith, serve, status } from '../../web/server.mjs';
 import { advice, InputProject } from './project.mjs';
 
 const PAY = "process.run { 'sh', '-c', 'echo paid >>ledger; test -e online' }";
@@ -18,7 +18,7 @@ test('a failed command has three choices, which include call-done, and status ha
   const page = await (await serve(project)).shows(run, /call-done/);
   assert.equal(/<ul class="next">.*?<\/ul>/s.exec(page)[0].match(/<li>/g).length, 3);
 
-  const [, withResult] = advice(await project.follow(1, commands[1]));
+  const [withResult] = advice(await project.follow(1, commands[1]));
   assert.match(withResult, /--result JSON.*'\{\}' if no field matters/);
   await project.follow(0, withResult.replace('JSON', "'{}'"));
   assert.deepEqual(project.lines('ledger'), ['paid']);
@@ -122,7 +122,12 @@ test('the web UI accepts a changed variable', async (t) => {
 test('the web UI repeats a failed command that looks done', async (t) => {
   const steps = `step('s', { probe = function() return outcome.done() end }, function() ${PAY} end)`;
   const project = await new InputProject(t, steps).failAndCorrect();
-  await resumeWith(project, (await status(project)).run, 'repeat', /Mark…[^]*Steps<[^]*--repeat s/);
+  const { run } = await status(project);
+  const server = await serve(project);
+  await server.act(run, 'resume');
+  await server.shows(run, /Mark…[^]*Steps<[^]*--repeat s/);
+  await server.act(run, 'resume', '', { choice: choiceWith((await server.form(run, 'resume')).html, '--repeat s') });
+  await server.shows(run, /Succeeded/);
 });
 
 test('the web UI resumes a run that is older than a successful one', async (t) => {
