@@ -1,7 +1,7 @@
 # Libraries that are compiled together. Their files must not reuse the name of a local function or constant. A change
 # recompiles the whole unit, so keep each unit smaller than runbook_cli.
 
-runbook_unit(sessions runbook_recipe runbook_session runbook_operator runbook_runner)
+runbook_unit(sessions runbook_recipe runbook_session runbook_resume runbook_operator runbook_runner)
 runbook_unit(checks runbook_check runbook_plan runbook_testing)
 runbook_unit(remote runbook_cluster runbook_notify runbook_report)
 

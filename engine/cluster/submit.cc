@@ -22,15 +22,16 @@
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/submission.h"
 #include "engine/lua/calls/secrets/kept_fingerprints.h"
+#include "engine/resume/run_rewind.h"
 #include "engine/session/admission.h"
 #include "engine/session/answer_obstacles.h"
 #include "engine/session/context/git_state.h"
+#include "engine/session/held_runs.h"
 #include "engine/session/location/working_directory.h"
 #include "engine/session/opened_run.h"
 #include "engine/session/parameter_sources.h"
 #include "engine/session/recorded_files.h"
 #include "engine/session/repeated_command.h"
-#include "engine/session/run_rewind.h"
 #include "engine/session/session_record.h"
 #include "engine/session/stale_view.h"
 #include "engine/store/lost_events.h"
@@ -239,7 +240,8 @@ FollowedRun submit_again(const ClusterContext& context, const ClusterLauncher& l
   const std::string& run = options.run;
   const Json flags = session_flags(options, typed_parameters(context, launcher.settings(), options,
                                                              kind == Resubmission::update));
-  std::unique_ptr<RunLock> lock = context.store.lock_run(run, actor_name());
+  std::unique_ptr<RunLock> lock =
+      is_run_held(options) ? take_held_lock(options) : context.store.lock_run(run, actor_name());
   require_head(context.store, run, options.seen);
   const RunState state = read_run_state(context.store, run);
   if (kind == Resubmission::after_input && !runs_on_cluster(state)) {

@@ -8,7 +8,6 @@
 #include <iterator>
 #include <sstream>
 #include <string>
-#include <string_view>
 #include <utility>
 
 #include "engine/advice/conflict_answers.h"
@@ -19,19 +18,13 @@
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/shown_step.h"
 #include "engine/operator/rerun_selection.h"
+#include "engine/session/chosen_answer.h"
 #include "engine/session/conflict_report.h"
 #include "engine/session/repeated_command.h"
 #include "engine/session/session_options.h"
 
 namespace runbook {
 namespace {
-
-/// Returns the list that receives the step of an answer's option.
-std::vector<std::string>& answered_steps(RunOptions& options, std::string_view flag) {
-  const auto table = session_option_table();
-  return options.*std::get<SessionOption::List>(
-                      std::ranges::find(table, flag, &SessionOption::flag)->member);
-}
 
 /// Adds the first `rows` rows of the text.
 void add_conflict_evidence(Prompt& prompt, const std::string& text, std::size_t rows) {
@@ -110,15 +103,7 @@ Task<bool> ask_about_conflict(OperatorDialog& dialog, const OpenConflict& confli
       options = answering_options(answer);
     }
   }
-  for (const CommandLine::Option& option : options) {
-    if (option.flag == "--from") {
-      next.from = option.step;
-      next.is_from_prompt = true;
-    } else if (auto& steps = answered_steps(next, option.flag);
-               std::ranges::count(steps, option.step) == 0) {
-      steps.push_back(option.step);
-    }
-  }
+  add_typed_options(next, options);
   if (!options.empty() &&
       (!next.from.empty() || (!next.rerun.empty() && conflict.row().is_about_finished_work))) {
     next.approve.clear();  // a gate that asks again shows other values

@@ -14,11 +14,11 @@
 #include "engine/operator/pending_questions.h"
 #include "engine/operator/target_confirmation.h"
 #include "engine/operator/undoing.h"
-#include "engine/runner/resumption.h"
+#include "engine/resume/checkout/context_capture.h"
+#include "engine/resume/checkout/directory_change.h"
+#include "engine/resume/targets.h"
 #include "engine/session/conflict_report.h"
-#include "engine/session/context/capture.h"
 #include "engine/session/endings.h"
-#include "engine/session/location/directory_change.h"
 #include "engine/session/loop_options.h"
 #include "engine/session/omitted_work.h"
 #include "engine/session/run_services.h"
@@ -50,21 +50,21 @@ void note_changed_inputs(Session& session, Plan& plan) {
   }
 }
 
-Task<void> note_edits(PreparedRun& run, Plan& plan) {
+Task<void> note_edits(CheckedRun& run, Plan& plan) {
   co_await run.edits.compare();
   if (Sentence text = run.edits.summary(); !text.empty()) {
     plan.notes.push_back(Notice::note(std::move(text)));
   }
 }
 
-Task<void> check_before_planning(PreparedRun& run, Plan& plan) {
+Task<void> check_before_planning(CheckedRun& run, Plan& plan) {
   co_await check_targets(run);
   if (!plan.is_undo) {
     co_await note_edits(run, plan);
   }
 }
 
-Task<void> plan_recipe(RunOptions& options, PreparedRun& run, const Stops& stops, Plan& plan) {
+Task<void> plan_recipe(RunOptions& options, CheckedRun& run, const Stops& stops, Plan& plan) {
   EngineParts& parts = run.parts;
   const RunState& state = parts.journal.state();
   try {
@@ -130,8 +130,7 @@ PlanStep::State planned_state(const StepState& step, const RunState& state, cons
   return dry_run.is_assumed(step.path) ? PlanStep::State::assumed : PlanStep::State::planned;
 }
 
-Task<void> plan_and_clean_up(RunOptions& options, PreparedRun& run, const Stops& stops,
-                             Plan& plan) {
+Task<void> plan_and_clean_up(RunOptions& options, CheckedRun& run, const Stops& stops, Plan& plan) {
   co_await plan_recipe(options, run, stops, plan);
   const RunState& state = run.parts.journal.state();
   for (const StepState& step : state.steps) {
@@ -151,7 +150,7 @@ Task<void> plan_and_clean_up(RunOptions& options, PreparedRun& run, const Stops&
 }
 
 /// A dry run shows what this working directory would do, so it only notes a rejection.
-void note_directory_change(const RunContext& context, const RunOptions& options, PreparedRun& run,
+void note_directory_change(const RunContext& context, const RunOptions& options, CheckedRun& run,
                            SharedStore* shared, Plan& plan) {
   if (!run.opened.resumed) {
     return;
@@ -185,7 +184,7 @@ void note_directory_change(const RunContext& context, const RunOptions& options,
 
 }  // namespace
 
-void run_plan_session(const RunContext& context, RunOptions& options, PreparedRun& run,
+void run_plan_session(const RunContext& context, RunOptions& options, CheckedRun& run,
                       SharedStore* shared, Plan& plan) {
   EngineParts& parts = run.parts;
   note_directory_change(context, options, run, shared, plan);

@@ -3,7 +3,7 @@
 // out probes, final checks, service restarts, `finally` and `on_fail`.
 
 #include "engine/plan/plan.h"
-#include "engine/session/prepared_run.h"
+#include "engine/resume/checked_run.h"
 
 namespace runbook {
 
@@ -11,7 +11,7 @@ namespace runbook {
 /// `finally_count` of the plan, whose strings are not masked yet. REQUIRES: options.dry_run is set,
 /// the store is a copy in memory, and the run has taken its inputs. `shared` is the real store, if
 /// that is a shared one.
-void run_plan_session(const RunContext& context, RunOptions& options, PreparedRun& run,
+void run_plan_session(const RunContext& context, RunOptions& options, CheckedRun& run,
                       SharedStore* shared, Plan& plan);
 
 }  // namespace runbook

@@ -19,13 +19,13 @@
 #include "engine/plan/command_input.h"
 #include "engine/plan/plan_session.h"
 #include "engine/plan/unreached_calls.h"
-#include "engine/runner/resumption.h"
+#include "engine/resume/resumption.h"
+#include "engine/resume/run_rewind.h"
 #include "engine/session/admission.h"
 #include "engine/session/mocked_run.h"
 #include "engine/session/recipe_lock.h"
 #include "engine/session/repeated_command.h"
 #include "engine/session/run_reporter.h"
-#include "engine/session/run_rewind.h"
 #include "engine/session/store_secrets.h"
 #include "engine/step/masked_diff.h"
 #include "engine/store/driver_text.h"
@@ -130,7 +130,7 @@ void run_recipe_as_plan(const RunContext& context, PlanRequest& request, Plan& p
   if (opened.resumed) {
     add_kept_secrets(*opened.vault, options.state_folder / "runs" / opened.id);
   }
-  PreparedRun run(context, options, std::move(opened));
+  CheckedRun run(context, options, std::move(opened));
   run.take_inputs(context.reporter);
   if (options.purpose == Purpose::run && !options.run.empty()) {
     options.shows_null = run.parts.journal.state().old_rules.shows_mentioned_null;

@@ -14,18 +14,17 @@
 #include "engine/journal/stops/open_conflicts.h"
 #include "engine/operator/cancelling.h"
 #include "engine/operator/permitted_actors.h"
+#include "engine/resume/checkout/directory_change.h"
+#include "engine/resume/first_checks.h"
+#include "engine/resume/run_rewind.h"
 #include "engine/runner/running_session.h"
-#include "engine/session/answer_obstacles.h"
-#include "engine/session/context/capture.h"
-#include "engine/session/location/directory_change.h"
+#include "engine/session/held_runs.h"
 #include "engine/session/mocked_run.h"
 #include "engine/session/recipe_lock.h"
 #include "engine/session/repeated_command.h"
-#include "engine/session/run_rewind.h"
 #include "engine/session/stale_view.h"
 #include "engine/session/takeover.h"
 #include "engine/step/moves/work_transfer.h"
-#include "engine/store/lost_events.h"
 
 namespace runbook {
 namespace {
@@ -77,7 +76,7 @@ void warn_of_ignored_parameters(const RunOptions& options, RunReporter& reporter
 }
 
 /// Says what is to be known of the parameters, once for each command.
-void tell_inputs(const PreparedRun& run, RunReporter& reporter) {
+void tell_inputs(const CheckedRun& run, RunReporter& reporter) {
   for (const Sentence& notice : run.inputs.notices) {
     reporter.notice(notice);
   }
@@ -134,7 +133,7 @@ bool is_correction_stop(const RunReport& report) {
 /// Prepares the run and drives it. Throws Error if it cannot begin or continue.
 SessionResult drive_opened(const RunContext& context, RunOptions& options, OpenedRun opened,
                            const PreviousSession& previous, bool is_first) {
-  auto run = std::make_unique<PreparedRun>(context, options, std::move(opened));
+  auto run = std::make_unique<CheckedRun>(context, options, std::move(opened));
   EngineParts& parts = run->parts;
   if (!options.run.empty()) {  // a new run has its lock
     run->globals.hooks.lock = [&parts, &options](std::string name) {
@@ -157,20 +156,8 @@ SessionResult drive_opened(const RunContext& context, RunOptions& options, Opene
     reject_self_approval_flags(state, options);
   }
   DirectoryChange change(context, options, *run, context.store.shared());
-  change.check_commit();
-  change.check_sources();  // first: another version may declare other parameters
-  run->take_inputs(context.reporter);
-  if (options.purpose == Purpose::run && !options.run.empty()) {
-    options.shows_null = state.old_rules.shows_mentioned_null;
-    options.check_recipe(options);
-  }
-  change.check_files();
   const std::vector<ContextDifference> differences =
-      establish_context(*run, options, !previous.has_begun);
-  if (options.follows_answer && is_first) {
-    reject_answer_obstacles(
-        state, {.differences = differences, .is_elsewhere = is_other_directory(options, state)});
-  }
+      check_before_session(*run, options, change, is_first, !previous.has_begun);
   // The question about a correction replaces the general note about uncommitted files.
   std::vector<ContextDifference> immediate;
   std::vector<ContextDifference> deferred;
@@ -210,31 +197,20 @@ SessionResult drive_opened(const RunContext& context, RunOptions& options, Opene
   return result;
 }
 
-/// After a restore of the database, only a cancel may proceed. A job relies on the check of its
-/// submitter, because nobody can accept the restore in its workspace.
-void check_lost_events(const RunContext& context, const RunOptions& options,
-                       const std::string& run) {
-  const std::optional<LostEvents> lost = find_lost_events(context.store, run);
-  if (!lost) {
-    return;
-  }
-  if (options.purpose != Purpose::cancel && options.submission == 0) {
-    throw lost->error();
-  }
-  context.reporter.report(Notice::warning("lost_events", lost->error().message));
-}
-
 /// Takes a session through its stages. Never throws.
 SessionResult run_session(const RunContext& context, RunOptions options, PreviousSession previous) {
   SessionResult result;
   std::string run;
   Next next = Next::nothing;
+  const bool is_first = !previous.lock;
+  if (is_first) {
+    previous.lock = take_held_lock(options);
+  }
   try {
     if (std::optional<RunReport> done = finished_run(context.store, options);
         done && options.rerun.empty() && options.from.empty()) {
       return {.report = std::move(*done), .has_begun = true};
     }
-    const bool is_first = !previous.lock;
     OpenedRun opened = open(context, options, std::exchange(previous.lock, nullptr), next);
     run = opened.id;
     if (is_first) {

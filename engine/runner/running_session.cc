@@ -15,16 +15,17 @@
 #include "engine/operator/cancelling.h"
 #include "engine/operator/conflict_prompt.h"
 #include "engine/operator/unknown_outcome.h"
+#include "engine/resume/checkout/context_capture.h"
+#include "engine/resume/files/rerun_outputs.h"
+#include "engine/resume/parameters/changed_parameters.h"
+#include "engine/resume/resumption.h"
+#include "engine/resume/targets.h"
 #include "engine/runner/replaced_runs.h"
-#include "engine/runner/resumption.h"
 #include "engine/runner/waiting_report.h"
 #include "engine/session/conflict_report.h"
-#include "engine/session/context/capture.h"
-#include "engine/session/edits/changed_parameters.h"
 #include "engine/session/endings.h"
 #include "engine/session/location/closing.h"
 #include "engine/session/loop_options.h"
-#include "engine/session/rerun_outputs.h"
 #include "engine/session/run_variables.h"
 #include "engine/session/secret_retention.h"
 #include "engine/session/session_record.h"
@@ -49,7 +50,7 @@ bool is_final(const RunReport& report) {
 }  // namespace
 
 RunningSession::RunningSession(const RunContext& context, RunOptions& options,
-                               std::unique_ptr<PreparedRun> run, DirectoryChange& change, int exit)
+                               std::unique_ptr<CheckedRun> run, DirectoryChange& change, int exit)
     : context_(context),
       options_(options),
       change_(change),

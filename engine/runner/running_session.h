@@ -13,9 +13,9 @@
 #include "engine/operator/step_confirmation.h"
 #include "engine/operator/target_confirmation.h"
 #include "engine/operator/until_limit.h"
-#include "engine/session/location/directory_change.h"
+#include "engine/resume/checked_run.h"
+#include "engine/resume/checkout/directory_change.h"
 #include "engine/session/new_results.h"
-#include "engine/session/prepared_run.h"
 #include "engine/session/run_variables.h"
 #include "engine/session/stops.h"
 
@@ -38,7 +38,7 @@ class RunningSession {
  public:
   /// Takes the run over. `exit` is the exit code of a run that is cancelled. `context`,
   /// `options` and `change` must outlive it. REQUIRES: run->take_inputs() was called.
-  RunningSession(const RunContext& context, RunOptions& options, std::unique_ptr<PreparedRun> run,
+  RunningSession(const RunContext& context, RunOptions& options, std::unique_ptr<CheckedRun> run,
                  DirectoryChange& change, int exit);
   RunningSession(const RunningSession&) = delete;
   RunningSession& operator=(const RunningSession&) = delete;
@@ -78,7 +78,7 @@ class RunningSession {
   std::unique_ptr<SessionStopper> stopper_;
   std::unique_ptr<Inbox> inbox_;
   EnvFileWatch env_files_;
-  std::unique_ptr<PreparedRun> run_;
+  std::unique_ptr<CheckedRun> run_;
   EngineParts& parts_;
   std::optional<Stops> stops_;
   CancelPtr inbox_over_ = Cancel::root();

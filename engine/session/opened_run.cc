@@ -1,7 +1,6 @@
 #include "engine/session/opened_run.h"
 
 #include <fmt/core.h>
-#include <unistd.h>
 
 #include <utility>
 
@@ -19,6 +18,7 @@
 #include "engine/recipe/needs.h"
 #include "engine/recipe/profile.h"
 #include "engine/session/admission.h"
+#include "engine/session/held_runs.h"
 #include "engine/session/loop_options.h"
 #include "engine/session/parameter_prompt.h"
 #include "engine/session/recipe_lock.h"
@@ -60,21 +60,6 @@ void check_beginning(const RunContext& context, const RunOptions& options, Opene
     check_tools(context, options, header, run.inputs->values,
                 start_command(typed_invocation(options, header.parameters)));
   }
-}
-
-/// Takes the run for this session, and makes its folder: logs and secrets lie on this machine.
-std::unique_ptr<RunLock> lock_run(Store& store, const std::string& run, const RunOptions& options,
-                                  Clock& clock) {
-  if (options.submission != 0) {
-    return std::make_unique<RunLock>();  // the job has the real one
-  }
-  std::unique_ptr<RunLock> lock = store.lock_run(
-      run,
-      fmt::format("pid {} on {} since {}", ::getpid(), host_name(), format_timestamp(clock.now())));
-  if (options.dry_run == nullptr) {
-    make_private_directory(options.state_folder / "runs" / run);
-  }
-  return lock;
 }
 
 /// Returns the name of the recipe's lock; empty if it has none. REQUIRES: `run` has its inputs.
@@ -210,7 +195,7 @@ OpenedRun begin_run(const RunContext& context, const RunOptions& options) {
   OpenedRun run = opened_from_disk(context, options, unused_run_id(context.store));
   check_beginning(context, options, run);
   options.check_recipe(options);
-  run.lock = lock_run(context.store, run.id, options, context.clock);
+  run.lock = lock_for_session(context.store, run.id, options, context.clock);
   const std::filesystem::path folder = options.state_folder / "runs" / run.id;
   try {
     let_in(context, options, run);
@@ -243,7 +228,8 @@ std::optional<Rival> find_run_to_continue(Clock& clock, Store& store, const Modu
 OpenedRun open_run(const RunContext& context, const RunOptions& options,
                    std::unique_ptr<RunLock> held) {
   OpenedRun run = opened_from_disk(context, options, options.run);
-  run.lock = held ? std::move(held) : lock_run(context.store, run.id, options, context.clock);
+  run.lock =
+      held ? std::move(held) : lock_for_session(context.store, run.id, options, context.clock);
   run.resumed = has_events(context.store, run.id);
   if (!run.resumed) {  // it died before its first event was durable
     check_beginning(context, options, run);
@@ -258,7 +244,8 @@ OpenedRun open_run(const RunContext& context, const RunOptions& options,
 OpenedRun open_record(const RunContext& context, const RunOptions& options,
                       std::unique_ptr<RunLock> held) {
   OpenedRun run = opened(context, options.run, {});
-  run.lock = held ? std::move(held) : lock_run(context.store, run.id, options, context.clock);
+  run.lock =
+      held ? std::move(held) : lock_for_session(context.store, run.id, options, context.clock);
   run.resumed = has_events(context.store, run.id);
   if (!options.force) {
     run.recorded = recorded_sources(context.store, run.id);

@@ -13,14 +13,13 @@
 #include "engine/lua/source.h"
 #include "engine/module/parse_limit.h"
 #include "engine/session/allowed_changes.h"
-#include "engine/session/edits/changed_parameters.h"
-#include "engine/session/edits/secret_users.h"
 #include "engine/session/loop_options.h"
 #include "engine/session/parameter_prompt.h"
 #include "engine/session/repeated_command.h"
 #include "engine/session/run_services.h"
 #include "engine/session/run_variables.h"
 #include "engine/session/secret_retention.h"
+#include "engine/session/secret_users.h"
 #include "engine/session/session_record.h"
 #include "engine/session/url_passwords.h"
 #include "engine/step/rotated_results.h"
@@ -98,7 +97,6 @@ PreparedRun::PreparedRun(const RunContext& run_context, RunOptions& options, Ope
       globals(parts.scheduler, parts.session, global_hooks(context.reporter)),
       loader(parts.state, options.root, options.recipe, loader_host(options)),
       children(parts, options, globals, loader_host(options)),
-      edits(*this, options),
       options_(options) {
   globals.hooks.excused_targets = options.may_change;
   globals.install();
@@ -151,7 +149,7 @@ lua::LoaderHost PreparedRun::loader_host(const RunOptions& options) {
   host.shows_mentioned_null = parts.journal.state().old_rules.shows_mentioned_null;
   host.loaded = [this](const std::string& path, const std::string& content) {
     mask_secret_variables(parts, content);
-    edits.add_loaded(path, content);
+    on_loaded_(path, content);
     // A cancel or an undo may still be rejected, so it calls record_used_sources() later.
     if (options_.purpose == Purpose::run && record_source(parts, path, content)) {
       changed_files.push_back(path);
@@ -199,7 +197,7 @@ bool PreparedRun::allow_corrections(Error& error) {
     }
     return true;
   }
-  explain_changed_secrets(*this, options_, error);
+  explain_change_(error);
   for (const std::string& name : names) {
     if (const std::string text = rotated_results_text(parts.session, name); !text.empty()) {
       add_answer(error, {.meaning = text.ends_with('.') ? text.substr(0, text.size() - 1) : text});
@@ -229,7 +227,7 @@ void PreparedRun::take_inputs(RunReporter& reporter) {
       return;
     }
     if (error.code == Code::parameters_changed && options_.purpose == Purpose::run) {
-      explain_changed_parameters(*this, options_, error);
+      explain_change_(error);
     }
     if (!allow_corrections(error)) {
       throw;

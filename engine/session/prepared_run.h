@@ -9,7 +9,6 @@
 #include "engine/lua/globals/globals.h"
 #include "engine/lua/loader.h"
 #include "engine/session/child_recipes.h"
-#include "engine/session/edits/edit_check.h"
 #include "engine/session/engine_parts.h"
 
 namespace runbook {
@@ -42,8 +41,13 @@ class PreparedRun {
   lua::Loader loader;
   ChildRecipes children;
   std::vector<std::string> changed_files;  ///< sources that are not what the run loaded before
-  EditCheck edits;
-  std::function<void()> after_work_check = [] {};  ///< called if finished work needs no decision
+
+ protected:
+  /// Receives the path and the text of each source that the session executes.
+  std::function<void(const std::string&, const std::string&)> on_loaded_ =
+      [](const std::string& /*path*/, const std::string& /*text*/) {};
+  /// Adds the findings and the answers to an Error(parameters_changed | secret_changed).
+  std::function<void(Error&)> explain_change_ = [](Error& /*error*/) {};
 
  private:
   lua::Globals::Hooks global_hooks(RunReporter& reporter);

@@ -22,6 +22,7 @@ namespace runbook {
 
 class CallAnswers;
 class DryRun;
+class HeldRuns;
 class Profile;
 
 /// What a session is for.
@@ -38,7 +39,8 @@ struct RunOptions {
   std::filesystem::path recipe;        ///< of find_recipe(); with `run` that of place_of()
   std::string run;                     ///< the run to go on with; empty: a new one
   Purpose purpose = Purpose::run;
-  DryRun* dry_run = nullptr;  ///< null in a real run
+  DryRun* dry_run = nullptr;      ///< null in a real run
+  HeldRuns* held_runs = nullptr;  ///< null if the command asks nothing before its session
 
   std::vector<std::string> parameters;     ///< -p name=value, as typed
   std::vector<GivenFile> parameter_files;  ///< -P

@@ -30,7 +30,6 @@
 #include "engine/session/context/kubeconfig.h"
 #include "engine/session/context/parameters.h"
 #include "engine/session/given_answers.h"
-#include "engine/session/location/run_commits.h"
 #include "engine/session/location/working_directory.h"
 #include "engine/session/recorded_files.h"
 #include "engine/session/start_command.h"

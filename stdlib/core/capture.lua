@@ -1,5 +1,5 @@
 -- Takes snapshots of values, and of everything that their functions use, as nodes of a ValueGraph
--- (engine/session/edits/value_graph.h).
+-- (engine/resume/code/value_graph.h).
 local util, describe, native = ...
 local node, pcall = native.node, pcall
 

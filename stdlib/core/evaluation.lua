@@ -1,4 +1,4 @@
--- The host functions with which a recipe is evaluated without I/O (engine/session/edits/evaluation.h). Finished steps
+-- The host functions with which a recipe is evaluated without I/O (engine/resume/code/evaluation.h). Finished steps
 -- return their recorded results, and everything else returns an unknown value.
 local capture, native = ...
 local error, pcall, require, unknowns = error, pcall, require, capture.unknowns

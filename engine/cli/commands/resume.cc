@@ -30,17 +30,18 @@
 #include "engine/cli/shared/state_warnings.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/cli/shared/typed_steps.h"
-#include "engine/cli/start/changed_parameter_prompt.h"
-#include "engine/cli/start/old_commit_prompt.h"
-#include "engine/cli/start/other_checkout.h"
-#include "engine/cli/start/other_runs.h"
-#include "engine/cli/start/outdated_run.h"
+#include "engine/cli/start/answer_loop.h"
+#include "engine/cli/start/run_checks.h"
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/load.h"
 #include "engine/journal/permitted_commands.h"
 #include "engine/journal/submission.h"
 #include "engine/recipe/parameters.h"
+#include "engine/resume/checkout/job_update.h"
+#include "engine/resume/checkout/other_checkout.h"
+#include "engine/resume/other_runs/older_run.h"
 #include "engine/session/admission.h"
+#include "engine/session/held_runs.h"
 #include "engine/session/mocked_run.h"
 #include "engine/session/opened_run.h"
 #include "engine/session/run_options.h"
@@ -226,6 +227,34 @@ int plan_resume(Context& context, const Project& project, Store& store, const Ru
   return report_plan(context, store, std::move(options));
 }
 
+/// Lists what --from and --rerun repeat. Returns false if the operator declines.
+bool confirm_repetitions(Context& context, const Project& project, Store& store,
+                         RunOptions& options) {
+  if (!options.from.empty() && !confirm_from_step(context, store, options)) {
+    return false;
+  }
+  const auto check_commit = [&] {
+    ResumeFinding finding = find_old_commit_of_job(typed_resume(context), store, options);
+    if (finding.stop) {
+      show_secret_names(context, project, options.run, read_run_state(store, options.run));
+    }
+    return finding;
+  };
+  if (resolve_finding(context, options, check_commit) && options.is_from_prompt &&
+      !confirm_from_step(context, store, options, FromSource::prompt)) {
+    return false;
+  }
+  if (options.rerun.empty()) {
+    return true;
+  }
+  if (can_ask(context.arguments)) {
+    options.held_runs->hold(options.run);
+  }
+  const RunState state = read_run_state(store, options.run);
+  show_secret_names(context, project, options.run, state);
+  return confirm_reruns(context, state, options.run, options.rerun);
+}
+
 int resume_notifying(Context& context, Notifier& notifier) {
   check_cluster_options(context.arguments);
   check_dry_run_options(context.arguments);
@@ -239,9 +268,10 @@ int resume_notifying(Context& context, Notifier& notifier) {
   const bool is_dry_run = context.arguments.has("dry-run");
   const std::unique_ptr<Store> store =
       open_store(project, is_dry_run ? OpenMode::read_only : OpenMode::read_write);
+  HeldRuns held(*store, context.clock, options);
   std::optional<RunRow> passed_over;
   const RunRow row = run_to_resume(context, project, *store, passed_over);
-  options.seen = expected_head(context.arguments, row);
+  options.seen = if_head_argument(context.arguments);
   require_head(*store, row.id, options.seen);  // checked again under the lock
   restore_undo_paths(options, *store, row.id);
   if (!is_unfinished(row) && !(options.from.empty() && options.rerun.empty())) {
@@ -261,37 +291,27 @@ int resume_notifying(Context& context, Notifier& notifier) {
   check_mocks(*store, row.id, context.arguments.has("mocks"), "resume");
   go_on_with(options, project, *store, row);
   if (passed_over) {
-    check_unnamed_run(context, *passed_over, row, options);
+    resolve_finding(context, options, [&] {
+      return find_unnamed_run(typed_resume(context), context.modules, *passed_over, row, options);
+    });
   }
   check_run_directory(context, project, options, "resume");
-  warn_of_ignored_sources(context, project, *store, options);
+  for (const std::string& warning : find_ignored_sources(project, *store, options)) {
+    context.warn("ignored_source", warning);
+  }
   notifier.choose_profile_for(*store, options);
   check_typed_steps(context, *store, options);
   check_newer_run(context, *store, row, options);
-  if ((!options.from.empty() && !confirm_from_step(context, *store, options)) ||
-      !ask_about_old_commit(context, *store, options)) {
+  if (!confirm_repetitions(context, project, *store, options)) {
     return kNotConfirmed;
-  }
-  if (!options.rerun.empty()) {
-    const RunState state = read_run_state(*store, row.id);
-    show_secret_names(context, project, row.id, state);
-    if (!confirm_reruns(context, state, row.id, options.rerun)) {
-      return kNotConfirmed;
-    }
   }
   const OutputFormat format = output_format(context.arguments, true);
   if (format != OutputFormat::json && format != OutputFormat::quiet) {
     context.err.write(fmt::format("Resuming run {} of {}.\n", run_with_starter(row), row.recipe));
   }
-  const auto run_session = [&] {
-    return report_session(context, project, notifier, *store, options, [&](const RunReport& ended) {
-      return can_ask_about_parameters(context, ended);
-    });
-  };
-  RunReport report = run_session();
-  while (ask_about_changed_parameters(context, report, options)) {  // secrets, then the others
-    report = run_session();
-  }
+  const RunReport report = answer_rejections(context, *store, options, [&](const auto& hides) {
+    return report_session(context, project, notifier, *store, options, hides);
+  });
   notifier.report_end(*store, report);
   return report.exit;
 }

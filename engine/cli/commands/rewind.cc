@@ -22,8 +22,8 @@
 #include "engine/journal/permitted_commands.h"
 #include "engine/journal/shown_step.h"
 #include "engine/operator/typed_secrets.h"
+#include "engine/resume/run_rewind.h"
 #include "engine/session/mocked_run.h"
-#include "engine/session/run_rewind.h"
 #include "engine/view/errors/card.h"
 
 namespace runbook {

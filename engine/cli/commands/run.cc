@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <cctype>
 #include <filesystem>
 #include <optional>
 #include <utility>
@@ -11,6 +12,7 @@
 #include "engine/advice/repeating_commands.h"
 #include "engine/base/advice_text.h"
 #include "engine/base/error.h"
+#include "engine/base/prompt_keys.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/cli/shared/cluster_options.h"
 #include "engine/cli/shared/cluster_session.h"
@@ -29,13 +31,15 @@
 #include "engine/cli/shared/terminal.h"
 #include "engine/cli/shared/typed_steps.h"
 #include "engine/cli/start/once_for.h"
-#include "engine/cli/start/outdated_run.h"
 #include "engine/cli/start/restart.h"
+#include "engine/cli/start/run_checks.h"
 #include "engine/cli/start/run_start.h"
 #include "engine/journal/load.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/submission.h"
 #include "engine/recipe/project_store.h"
 #include "engine/session/admission.h"
+#include "engine/session/held_runs.h"
 #include "engine/session/opened_run.h"
 #include "engine/session/repeated_command.h"
 #include "engine/session/stale_view.h"
@@ -58,11 +62,11 @@ bool can_resume(const std::optional<Error>& refusal) {
 /// that applies changed parameters.
 std::string choices(const std::optional<Error>& refusal, bool can_restart, bool repeats_work,
                     const std::string& resume) {
-  const std::string others = can_restart ? "[c]ancel and restart  [s]how: " : "[s]how: ";
+  const std::string others = can_restart ? "cancel and [b]egin again  sh[o]w: " : "sh[o]w: ";
   if (!refusal) {
-    return "[R]esume  [n]ew run  " + others;
+    return "[R]esume  ne[w] run  " + others;
   }
-  const char* fresh = repeats_work ? "[n]ew run" : "[N]ew run";
+  const char* fresh = repeats_work ? "ne[w] run" : "ne[W] run";
   if (refusal->code == Code::secret_changed) {
     return fmt::format("{}.\n{}  [r]esume with the rotated secret  {}", refusal->message, fresh,
                        others);
@@ -93,18 +97,21 @@ Choice ask_what_to_do(Context& context, const RunFacts& facts, const RunState& s
       choices(refusal, can_restart, !repeats.empty(), resume));
   while (std::optional<std::string> answer = ask_line(context, question)) {
     if (answer->empty() && (!refusal || repeats.empty())) {
-      answer = refusal ? "n" : "r";
+      answer = std::string(1, static_cast<char>(refusal ? PromptKey::new_call : PromptKey::resume));
     }
-    if ((*answer == "r" || *answer == "R") && can_resume(refusal)) {
+    answer = answer->size() == 1 ? std::string(1, static_cast<char>(std::tolower(
+                                                      static_cast<unsigned char>(answer->front()))))
+                                 : "";
+    if (is_key(answer, PromptKey::resume) && can_resume(refusal)) {
       return Choice::resume;
     }
-    if (*answer == "n" || *answer == "N") {
+    if (is_key(answer, PromptKey::new_call)) {
       return Choice::fresh;
     }
-    if ((*answer == "c" || *answer == "C") && can_restart) {
+    if (is_key(answer, PromptKey::begin) && can_restart) {
       return Choice::restart;
     }
-    if (*answer == "s" || *answer == "S") {
+    if (is_key(answer, PromptKey::output)) {
       context.err.write(status_page(state, facts));
     }
   }
@@ -118,8 +125,13 @@ Choice ask_what_to_do(Context& context, const RunFacts& facts, const RunState& s
 Choice choose_how_to_start(Context& context, const Project& project, Notifier& notifier,
                            Store& store, const Rival& rival, RunOptions& options) {
   const RunRow& unfinished = rival.run;
+  HeldRuns& held = *options.held_runs;
+  if (rival.driver.pid == 0 && !is_submitted(unfinished)) {  // a job needs the lock to start
+    held.hold(unfinished.id);
+  }
   const RunState state = read_run_state(store, unfinished.id);
   RunFacts facts = run_facts(context, project, store, unfinished, state);
+  facts.driver = held.has(unfinished.id) ? 0 : facts.driver;
   facts.outline = outline_of_run(project, store, unfinished, state, context.modules);
   show_secret_names(context, project, unfinished.id, state);
   RunOptions resumed = options;
@@ -131,9 +143,10 @@ Choice choose_how_to_start(Context& context, const Project& project, Notifier& n
                            options.rerun.empty() &&
                            !(refusal && refusal->code == Code::secret_changed);
   const Choice choice = ask_what_to_do(context, facts, state, resumed, refusal, can_restart);
-  resumed.seen = state.last;
-  if (choice != Choice::fresh || facts.driver == 0) {  // an executing run was shown as such
-    require_head(store, unfinished.id, resumed.seen);
+  if (choice == Choice::fresh) {
+    held.release_all();
+  } else if (!held.has(unfinished.id)) {  // it was executing during the question
+    require_head(store, unfinished.id, state.last);
   }
   if (choice != Choice::resume) {
     options.beside_others = choice == Choice::fresh;
@@ -191,6 +204,7 @@ int run_notifying(Context& context, Notifier& notifier) {
   reject_forgotten_database(context, project, options.recipe);
   make_state_folder(project.state);
   const std::unique_ptr<Store> store = open_store(project, OpenMode::create);
+  HeldRuns held(*store, context.clock, options);
   check_typed_steps(context, *store, options);
   check_shared_start(context, project, *store, options);
   if (arguments.has("schedule")) {

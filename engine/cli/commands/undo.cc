@@ -16,14 +16,16 @@
 #include "engine/cli/shared/secret_names.h"
 #include "engine/cli/shared/session.h"
 #include "engine/cli/shared/steering_command.h"
-#include "engine/cli/start/other_checkout.h"
-#include "engine/cli/start/other_runs.h"
+#include "engine/cli/start/answer_loop.h"
+#include "engine/cli/start/run_checks.h"
 #include "engine/journal/history.h"
 #include "engine/journal/load.h"
 #include "engine/journal/shown_step.h"
 #include "engine/journal/side_effects.h"
 #include "engine/journal/undo_order.h"
 #include "engine/journal/waits/open_requests.h"
+#include "engine/resume/other_runs/older_run.h"
+#include "engine/session/held_runs.h"
 #include "engine/session/mocked_run.h"
 #include "engine/session/run_options.h"
 #include "engine/session/stored_recipe.h"
@@ -104,7 +106,11 @@ int undo_notifying(Context& context, Notifier& notifier) {
   const RunRow row = choose_run_to_change(*store, project, arguments.text("run"));
   check_mocks(*store, row.id, arguments.has("mocks"), "undo");
   refuse_driven(*store, row.id);
-  options.seen = expected_head(arguments, row);
+  HeldRuns held(*store, context.clock, options);
+  if (can_ask(arguments) && !is_dry_run) {
+    held.hold(row.id);
+  }
+  options.seen = if_head_argument(arguments);
   restore_undo_paths(options, *store, row.id);
   const RunState state = read_run_state(*store, row.id);
   show_secret_names(context, project, row.id, state);
@@ -121,7 +127,12 @@ int undo_notifying(Context& context, Notifier& notifier) {
   check_run_directory(context, project, options, "undo");
   options.purpose = Purpose::undo;
   context.err.write(edited_files_text(*store, options));
-  const bool has_asked = check_later_changes(context, *store, row, state, options);
+  const std::string accepted =
+      options.despite.empty() ? "" : choose_run(*store, options.despite).id;
+  const bool has_asked = resolve_finding(context, options, [&] {
+    return find_undo_of_later_changes(typed_resume(context), context.modules, *store, row, accepted,
+                                      options);
+  });
   if (is_dry_run) {
     return report_plan(context, *store, std::move(options));
   }

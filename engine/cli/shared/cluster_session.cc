@@ -23,10 +23,10 @@
 #include "engine/journal/notices/notice_kinds.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/undo_order.h"
+#include "engine/resume/run_rewind.h"
 #include "engine/session/answer_obstacles.h"
 #include "engine/session/opened_run.h"
 #include "engine/session/repeated_command.h"
-#include "engine/session/run_rewind.h"
 
 namespace runbook {
 namespace {

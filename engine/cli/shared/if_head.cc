@@ -4,7 +4,6 @@
 #include <string>
 
 #include "engine/base/error.h"
-#include "engine/cli/shared/terminal.h"
 
 namespace runbook {
 
@@ -20,11 +19,6 @@ Sequence if_head_argument(const Arguments& arguments) {
                 "pass the number of events that runbook show prints");
   }
   return head;
-}
-
-Sequence expected_head(const Arguments& arguments, const RunRow& row) {
-  const Sequence given = if_head_argument(arguments);
-  return given == 0 && can_ask(arguments) ? row.head : given;
 }
 
 }  // namespace runbook

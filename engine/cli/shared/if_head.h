@@ -17,9 +17,5 @@ inline constexpr CommandParameter kIfHeadParameter{
 /// Returns 0 without the option. Throws Error(usage).
 Sequence if_head_argument(const Arguments& arguments);
 
-/// Returns the last event that a command may find when it locks the run: that of --if-head, or at a
-/// terminal the present one, because an answer covers only the state that its question has shown.
-/// Returns 0 if any event is acceptable.
-Sequence expected_head(const Arguments& arguments, const RunRow& row);
 
 }  // namespace runbook

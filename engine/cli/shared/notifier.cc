@@ -174,7 +174,7 @@ void Notifier::add_error(Notification& notification, Error error) const {
 
 void Notifier::add_run(Notification& notification, Store& store, const std::string& run) const {
   notification.run = run;
-  const bool is_driven = store.driver_of(run).pid != 0;
+  const bool is_driven = notification.event != "crashed" && store.driver_of(run).pid != 0;
   const std::optional<RunRow> row = store.find_run(run);
   const std::optional<RunState> state =
       row && row->head > 0 ? read_intact_run_state(store, run) : std::nullopt;
@@ -267,13 +267,13 @@ void Notifier::check_webhooks() {
   }
 }
 
-void Notifier::report_crash(Store& store, const std::string& run) {
+void Notifier::report_crash(Store& store, const std::string& run, bool is_held) {
   warn_of_errors([&] {
-    if (store.driver_of(run).pid != 0) {
+    if (!is_held && store.driver_of(run).pid != 0) {
       return;
     }
     const std::optional<RunState> state = read_intact_run_state(store, run);
-    if (!state || !state->session_open || store.driver_of(run).pid != 0) {
+    if (!state || !state->session_open || (!is_held && store.driver_of(run).pid != 0)) {
       return;
     }
     if (state->created.profile.is_string() && state->created.profile != Json(profile_->name)) {

@@ -38,7 +38,8 @@ class Notifier {
   /// Warns, once, about webhooks that this process has no URL for.
   void check_webhooks();
   /// Sends `crashed` if the last session of the run has died, unless that was already sent.
-  void report_crash(Store& store, const std::string& run);
+  /// With `is_held`, this command has the lock of the run.
+  void report_crash(Store& store, const std::string& run, bool is_held = false);
   /// Sends the event that the end of a session is, if any.
   void report_end(Store& store, const RunReport& report);
   /// Sends `blocked`: the session of an earlier run has ended, and the new run still cannot start.

@@ -15,8 +15,8 @@
 #include "engine/journal/rewind.h"
 #include "engine/journal/shown_step.h"
 #include "engine/journal/waits/open_requests.h"
+#include "engine/resume/run_rewind.h"
 #include "engine/session/omitted_work.h"
-#include "engine/session/run_rewind.h"
 #include "engine/view/style.h"
 #include "engine/view/wording.h"
 

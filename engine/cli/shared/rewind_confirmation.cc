@@ -1,11 +1,9 @@
 #include "engine/cli/shared/rewind_confirmation.h"
 
 #include <fmt/core.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <cstddef>
-#include <memory>
 #include <vector>
 
 #include "engine/advice/invocation.h"
@@ -14,7 +12,6 @@
 #include "engine/base/advice.h"
 #include "engine/base/advice_text.h"
 #include "engine/base/error.h"
-#include "engine/base/identity.h"
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/cli/shared/confirmation.h"
@@ -30,9 +27,10 @@
 #include "engine/journal/rewind.h"
 #include "engine/journal/shown_step.h"
 #include "engine/journal/waits/open_requests.h"
+#include "engine/resume/run_rewind.h"
+#include "engine/session/held_runs.h"
 #include "engine/session/opened_run.h"
 #include "engine/session/repeated_command.h"
-#include "engine/session/run_rewind.h"
 #include "engine/session/stale_view.h"
 #include "engine/session/start_command.h"
 
@@ -147,16 +145,15 @@ void check_from_step(const RunState& state, const RunOptions& options) {
                     CommandLine{"skip", options.run, {{"--reason '...'"}}, next}));
 }
 
-bool confirm_from_step(Context& context, Store& store, RunOptions& options, FromSource source) {
+bool confirm_from_step(Context& context, Store& store, const RunOptions& options,
+                       FromSource source) {
   const std::string& run = options.run;
-  const std::unique_ptr<RunLock> lock = store.lock_run(
-      run, fmt::format("{}, pid {}, runbook resume --from", actor_name(), ::getpid()));
+  options.held_runs->hold(run);
   require_head(store, run, options.seen);
   const RunState state = read_run_state(store, run);
   show_secret_names(context, options.project(), run, state);
   check_from_step(state, options);
   const event::RunRewound rewound = rewind_for_resume(context, state, options);
-  options.seen = state.last;
   context.err.write(rewind_plan_text(state, run, rewound));
   RepetitionRisks risks = repetition_risks(state, {{"--from", options.from}});
   const bool is_harmless = risks.is_harmless();

@@ -21,9 +21,9 @@ void check_from_step(const RunState& state, const RunOptions& options);
 /// A step that the operator has chosen at a prompt is not covered by --yes.
 enum class FromSource : std::uint8_t { flag, prompt };
 
-/// Makes that check, prints the list and asks. Returns false if the operator declines. Sets
-/// `options.seen`, so that the confirmation applies only to the state that was shown.
-bool confirm_from_step(Context& context, Store& store, RunOptions& options,
+/// Makes that check, prints the list and asks. Returns false if the operator declines. Holds the
+/// run for its session.
+bool confirm_from_step(Context& context, Store& store, const RunOptions& options,
                        FromSource source = FromSource::flag);
 
 }  // namespace runbook

@@ -27,6 +27,7 @@
 #include "engine/recipe/profile.h"
 #include "engine/runner/runner.h"
 #include "engine/session/answer_obstacles.h"
+#include "engine/session/held_runs.h"
 #include "engine/session/repeated_command.h"
 #include "engine/session/session_options.h"
 #include "engine/testing/served_mocks.h"
@@ -250,7 +251,7 @@ RunReport report_session(Context& context, const Project& project, Notifier& not
     notifier.choose_profile_for(store, options);
   }
   if (!options.run.empty()) {
-    notifier.report_crash(store, options.run);
+    notifier.report_crash(store, options.run, is_run_held(options));
   }
   SessionPlacement placement(context, project, store, options);
   if (!placement.is_remote()) {

@@ -23,7 +23,7 @@
 #include "engine/cli/shared/secret_names.h"
 #include "engine/cli/shared/session.h"
 #include "engine/cli/shared/terminal.h"
-#include "engine/cli/start/choice_prompt.h"
+#include "engine/cli/start/answer_loop.h"
 #include "engine/cli/start/run_start.h"
 #include "engine/cluster/file_selection.h"
 #include "engine/cluster/launcher.h"
@@ -34,10 +34,11 @@
 #include "engine/journal/submission.h"
 #include "engine/journal/waits/open_requests.h"
 #include "engine/operator/typed_secrets.h"
+#include "engine/resume/checkout/directory_change.h"
+#include "engine/resume/parameters/other_corrections.h"
 #include "engine/session/admission.h"
 #include "engine/session/context/git_state.h"
-#include "engine/session/edits/other_corrections.h"
-#include "engine/session/location/directory_change.h"
+#include "engine/session/held_runs.h"
 #include "engine/session/opened_run.h"
 #include "engine/session/recipe_lock.h"
 #include "engine/session/run_search.h"
@@ -56,7 +57,7 @@ namespace {
 
 /// The command's parameters are meant for the new run and the current recipe. The earlier run only
 /// needs its secrets, which are not recorded.
-RunOptions options_for_cancel(RunOptions options, const RunRow& row, const RunState& state) {
+RunOptions options_for_cancel(RunOptions options, const RunState& state) {
   const auto secrets = secret_fingerprints(state);
   std::erase_if(options.parameters, [&secrets](const std::string& argument) {
     return !secrets.contains(argument.substr(0, argument.find('=')));
@@ -64,7 +65,6 @@ RunOptions options_for_cancel(RunOptions options, const RunRow& row, const RunSt
   if (state.created.secrets.empty()) {
     options.parameter_files.clear();
   }
-  options.seen = row.head;
   return options;
 }
 
@@ -107,15 +107,12 @@ class RecipeRestart {
       context_.err.write("Nothing was changed.\n" + resume_advice(runs));
       return kNotConfirmed;
     }
-    for (const RunRow& row : runs) {  // the confirmation may have taken a long time
-      require_head(store_, row.id, row.head);
-    }
     const bool may_restore = std::ranges::any_of(runs, [this](const RunRow& row) {
       return is_ci_variable_set() || is_other_directory(options_, read_run_state(store_, row.id));
     });
     const GitState before = may_restore ? inspect_git(options_.root) : GitState();
     for (const RunRow& row : runs) {
-      const RunOptions options = options_for_cancel(options_, row, read_run_state(store_, row.id));
+      const RunOptions options = options_for_cancel(options_, read_run_state(store_, row.id));
       RunStart start(context_, project_, notifier_, store_, options);
       if (const std::optional<int> exit = start.cancel(row, kReplacedByNewRun, true)) {
         context_.err.write(fmt::format(
@@ -221,9 +218,14 @@ class RecipeRestart {
   }
 
   void check_earlier_run(const RunRow& row) {
-    const RunOwner owner = find_run_owner(store_, row.id);
+    const RunOwner owner =
+        options_.held_runs->has(row.id) ? RunOwner() : find_run_owner(store_, row.id);
     if (owner.silent) {
       throw silent_owner_error(row.id, *owner.silent, "executing");
+    }
+    if (owner.driver.pid == 0) {
+      options_.held_runs->hold(row.id);
+      require_head(store_, row.id, row.head);  // it was listed before it was locked
     }
     const RunState state = read_run_state(store_, row.id);
     check_environment(row, state);
@@ -380,6 +382,7 @@ int restart_recipe(Context& context, const Project& project, Notifier& notifier,
           RecipeRestart(context, project, notifier, store, options).cancel_unfinished_runs()) {
     return *exit;
   }
+  options.held_runs->release_all();
   return RunStart(context, project, notifier, store, options).start_without_cancelling();
 }
 

@@ -17,10 +17,10 @@
 #include "engine/cli/shared/session.h"
 #include "engine/cli/shared/state_warnings.h"
 #include "engine/cli/shared/terminal.h"
+#include "engine/cli/start/answer_loop.h"
 #include "engine/cli/start/continued_run.h"
 #include "engine/cli/start/once_for.h"
-#include "engine/cli/start/other_checkout.h"
-#include "engine/cli/start/outdated_run.h"
+#include "engine/cli/start/run_checks.h"
 #include "engine/journal/cancel_reasons.h"
 #include "engine/journal/load.h"
 #include "engine/journal/records/session_context.h"
@@ -29,8 +29,12 @@
 #include "engine/journal/waits/expired_questions.h"
 #include "engine/journal/waits/suspended_waits.h"
 #include "engine/operator/cancelling.h"
+#include "engine/resume/checkout/other_checkout.h"
+#include "engine/resume/other_runs/continued_run.h"
+#include "engine/resume/other_runs/outdated_run.h"
 #include "engine/session/admission.h"
 #include "engine/session/given_answers.h"
+#include "engine/session/held_runs.h"
 #include "engine/session/opened_run.h"
 #include "engine/session/run_search.h"
 #include "engine/step/loops/item_limit.h"
@@ -89,7 +93,9 @@ void RunStart::report_crash() {
 }
 
 std::optional<int> RunStart::use_existing_run() {
-  check_runs_of_other_clones(context_, store_, options_);
+  RunOptions asked = options_;
+  resolve_finding(context_, asked,
+                  [&] { return find_run_of_other_clone(typed_resume(context_), store_, asked); });
   while (const std::optional<RunRow> row = existing_run_for(context_, store_, options_)) {
     if (static_cast<RunPhase>(row->state) == RunPhase::ok) {
       say_done_for(context_, store_, *row);
@@ -144,6 +150,9 @@ int RunStart::start() {
       return conclude(report);
     }
     const bool was_said = ends_by_failure(read_run_state(store_, in_the_way->id));
+    if (!was_said) {
+      options_.held_runs->hold(in_the_way->id);
+    }
     if (!was_said &&
         !is_confirmed(context_, fmt::format("{}.\nCancel that run permanently and start a new run?",
                                             report.error->message))) {
@@ -213,7 +222,8 @@ std::optional<int> RunStart::finish(const RunRow& row) {
   }
   reject_stopped_run(context_, state, options_of(row));
   if (options_.cancel_on_failure && has_failed && state.phase == RunPhase::failed &&
-      other_commit_error(context_, store_, state, options_of(row))) {
+      other_commit_error(typed_resume(context_), context_.modules, store_, state,
+                         options_of(row))) {
     return cancel(row, kCancelledOnFailure);
   }
   if (failed_question_text(state, options_).empty()) {  // otherwise no step can act
@@ -324,10 +334,12 @@ std::optional<int> RunStart::finish_earlier(const RunRow& row) {
 /// Throws Error(run_outdated) if only an operator may continue the run.
 void RunStart::check_still_current(const RunRow& row, const RunState& state,
                                    const RunOptions& options) {
-  if (const std::optional<Error> error = other_commit_error(context_, store_, state, options)) {
+  if (const std::optional<Error> error =
+          other_commit_error(typed_resume(context_), context_.modules, store_, state, options)) {
     throw Error(*error);
   }
-  check_newer_run(context_, store_, row, options);
+  RunOptions answered = options;  // the session does not check for later runs
+  check_newer_run(context_, store_, row, answered);
 }
 
 /// Returns the options of a session that goes on with this run. Throws Error(parameters_changed) if

@@ -7,6 +7,9 @@
 
 namespace runbook {
 
+/// The option of `session.started` with the full name of the checked-out branch.
+inline constexpr const char* kSessionBranch = "branch";
+
 /// Returns the IDs of `options.root`. "directory" is a hash of the random file
 /// .runbook/working-directory, of the inodes and birth times of that file and of the root, and of
 /// the machine's ID and host name. It therefore survives a rename within a file system, but not a

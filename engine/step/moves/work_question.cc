@@ -4,11 +4,13 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <filesystem>
 #include <optional>
 #include <set>
 #include <utility>
 #include <vector>
 
+#include "engine/base/fs/installed.h"
 #include "engine/base/path.h"
 #include "engine/journal/decided_calls.h"
 #include "engine/journal/former_steps.h"
@@ -144,6 +146,10 @@ class WorkQuestion {
     if (by_call) {
       detail["step"] = by_call->to;
       detail["renamed_from"] = by_call->from;
+    }
+    const std::filesystem::path root = state_.created.root;
+    if (is_installed((root / find_named_file(root, state_.created.recipe)).lexically_normal())) {
+      detail["is_installed"] = true;
     }
     std::string message = evidence;
     if (!entries.empty()) {

@@ -181,8 +181,8 @@ test('a terminal confirms repeated calls, after the flag or the prompt', async (
   assert.deepEqual(await states(project), ['failed']);
 
   const confirmed = new TerminalRun(project, RUN);
-  await confirmed.expect('[c]ancel and restart');
-  confirmed.press('c', 'Enter');
+  await confirmed.expect('cancel and [b]egin again');
+  confirmed.press('b', 'Enter');
   assert.match(await confirmed.expect('[y/N]:'), /echo pay/);
   confirmed.press('y');
   await confirmed.exits(0);

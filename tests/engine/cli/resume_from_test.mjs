@@ -131,6 +131,8 @@ test('the flag --yes answers nothing else', async (t) => {
   };
   await declines('Repeat these calls?', '--rerun', 'order');
   await project.exits(0, 'run', 'r.lua', '--fresh');
-  await declines('Resume the older run?');
+  const older = new TerminalRun(project, ['resume', '@failed', '--from', 'build', '--yes']);
+  await older.answer(/Resume the older run\?/, 'x');
+  await older.exits(12);
   assert.doesNotMatch(await project.exits(0, 'show', '@failed', '-o', 'json'), /run\.rewound/);
 });

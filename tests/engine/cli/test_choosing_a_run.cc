@@ -81,8 +81,8 @@ TEST_CASE("resume stops if a newer run of the recipe is done, and asks where it 
   TerminalProgram terminal({RUNBOOK_BINARY, "resume", older, "--output", "plain", "--state",
                             (three.folder.path() / ".runbook").string()},
                            {{"CI", ""}});
-  REQUIRE(terminal.shows("Resume the older run? [y/N]: "));
-  terminal.type("n");
+  REQUIRE(terminal.shows("your choice:"));
+  terminal.type("x\n");
   CHECK(terminal.wait() == 12 << 8);
   CHECK_THAT(terminal.screen(), ContainsSubstring("Nothing was changed."));
 }

@@ -98,10 +98,10 @@ TEST_CASE("on a terminal run offers to resume, to show, or to begin anew", "[cli
   TerminalProgram terminal(
       {RUNBOOK_BINARY, "run", recipe, "--state", (folder.path() / ".runbook").string()},
       {{"CI", ""}});
-  REQUIRE(terminal.shows("[R]esume  [n]ew run  [c]ancel and restart  [s]how: "));
-  terminal.type("s\n");
+  REQUIRE(terminal.shows("[R]esume  ne[w] run  cancel and [b]egin again  sh[o]w: "));
+  terminal.type("o\n");
   REQUIRE(terminal.shows("Steps"));
-  REQUIRE(terminal.shows("[R]esume  [n]ew run  [c]ancel and restart  [s]how: "));
+  REQUIRE(terminal.shows("[R]esume  ne[w] run  cancel and [b]egin again  sh[o]w: "));
   terminal.type("r\n");
   CHECK(terminal.wait() == 0);
   CHECK_THAT(terminal.screen(), ContainsSubstring("first: made"));
@@ -123,7 +123,7 @@ TEST_CASE("Enter begins a new run where the unfinished one has other parameters"
                             (folder.path() / ".runbook").string()},
                            {{"CI", ""}});
   REQUIRE(terminal.shows("version was 1 when the run was started, but is now 2."));
-  REQUIRE(terminal.shows("[N]ew run  [r]esume with the original parameters  [c]ancel and"));
+  REQUIRE(terminal.shows("ne[W] run  [r]esume with the original parameters  cancel and"));
   terminal.type(key);
   CHECK(terminal.wait() == (key == "\n" ? 0 : 1 << 8));
   CHECK_THAT(terminal.screen(), ContainsSubstring(key == "\n" ? "released: 2" : "sick"));
@@ -142,7 +142,7 @@ TEST_CASE("A new run on a terminal ends the one that has its lock, if that is wa
   TerminalProgram terminal({RUNBOOK_BINARY, "run", recipe, "-p", "tag=v8", "--state",
                             (folder.path() / ".runbook").string()},
                            {{"CI", ""}});
-  REQUIRE(terminal.shows("[N]ew run  [r]esume with the original parameters  [c]ancel and"));
+  REQUIRE(terminal.shows("ne[W] run  [r]esume with the original parameters  cancel and"));
   terminal.type("\n");
   REQUIRE(terminal.shows("Cancel that run permanently and start a new run? [y/N]: "));
   const bool is_wanted = GENERATE(false, true);
@@ -174,12 +174,12 @@ TEST_CASE("A run is offered for what it can still do", "[cli]") {
       {{"CI", ""}, {"KEY", is_undone ? key : "another-secret"}});
   if (is_undone) {
     REQUIRE(terminal.shows("That run cannot be resumed: the run is being undone"));
-    REQUIRE(terminal.shows("\n[N]ew run  [s]how: "));
+    REQUIRE(terminal.shows("\nne[W] run  sh[o]w: "));
     terminal.type("r\n");
-    REQUIRE(terminal.shows("\n[N]ew run  [s]how: "));  // asked again
+    REQUIRE(terminal.shows("\nne[W] run  sh[o]w: "));  // asked again
   } else {
     REQUIRE(terminal.shows("key has changed since the run was started"));
-    REQUIRE(terminal.shows("[N]ew run  [r]esume with the rotated secret  [s]how: "));
+    REQUIRE(terminal.shows("ne[W] run  [r]esume with the rotated secret  sh[o]w: "));
   }
   terminal.type("\n");
   CHECK(terminal.wait() == 1 << 8);

@@ -268,7 +268,7 @@ test('Enter does not start a new run that repeats a non-idempotent step', async 
   await p.fails(MIGRATION);
   const terminal = new TerminalRun(p, ['run', 'r.lua', '-p', 'version=2']);
   for (const keys of [['Enter'], ['r', 'Enter']]) {
-    assert.match(await terminal.expect('[s]how:'), /may repeat "migrate" \(not idempotent\)[^]*runbook resume \S+ -p version=2\s+\[n\]ew run/);
+    assert.match(await terminal.expect('sh[o]w:'), /may repeat "migrate" \(not idempotent\)[^]*runbook resume \S+ -p version=2\s+ne\[w\] run/);
     terminal.press(...keys);
   }
   await terminal.exits(0);

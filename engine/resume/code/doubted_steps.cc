@@ -1,0 +1,73 @@
+// The part of step_comparison.h about the work that cannot be compared with an edited recipe.
+
+#include <algorithm>
+#include <cstddef>
+
+#include "engine/advice/kept_steps.h"
+#include "engine/base/path.h"
+#include "engine/journal/next_session.h"
+#include "engine/journal/records/edited_values.h"
+#include "engine/journal/records/input_records.h"
+#include "engine/resume/code/step_comparison.h"
+
+namespace runbook {
+
+// --same and renamed_from declare that the work is the same, so they need no second answer.
+void StepComparison::find_doubted_steps(ComparedSteps& result) {
+  const InputHistory history(state_);
+  const auto& new_paths = context_.versions.new_paths;
+  doubted_.clear();
+  for (const std::string& path : result.unreached) {
+    const StepState& step = *state_.find_step(path);
+    const auto session = std::ranges::upper_bound(state_.starts, history.current_at(step)) -
+                         state_.starts.begin() - 1;
+    if (edited_sources(static_cast<std::size_t>(session)).empty()) {
+      if (records::kEditedValues.find(state_, path).value_or(EditedValues()).names ==
+          doubt().names) {
+        result.findings.try_emplace(path);  // the edit was reverted
+      }
+      continue;
+    }
+    const bool was_renamed =
+        std::any_of(new_paths.upper_bound(step.finished), new_paths.end(),
+                    [&path](const auto& entry) { return is_under(path, entry.second); });
+    if (!was_renamed && step.state == State::ok && step.kind != Kind::wait &&
+        (step.kind == Kind::gate || has_kept_output(state_, history, {path}))) {
+      doubted_.insert(path);
+    }
+  }
+}
+
+EditedValues StepComparison::doubt() const {
+  return {.found = state_.last + 1, .names = {"the recipe"}};
+}
+
+// Work that the recipe no longer requests is missing instead, which has its own question.
+bool StepComparison::record_doubts() {
+  Session& session = context_.parts.session;
+  bool has_recorded = false;
+  std::erase_if(doubted_, [&](const std::string& path) {
+    const StepState* step = state_.find_step(path);
+    if (step == nullptr || step->state != State::ok) {
+      return true;
+    }
+    const StepState* outer = enclosing_step(state_, *step);
+    const bool is_in_kept_step =
+        outer != nullptr && has_result(outer->state) && outer->session < state_.sessions;
+    if (!session.view.requested.contains(step, path) && !is_in_kept_step) {
+      return false;
+    }
+    const Sequence current =
+        std::max(step->finished, records::kChangesAccepted.find(state_, path).value_or(0));
+    const EditedValues known = records::kEditedValues.find(state_, path).value_or(EditedValues());
+    const bool is_known = known.found > current && !known.names.empty() && !known.is_allowed;
+    if (current < state_.starts.back() && !is_known) {
+      session.journal.append(records::kEditedValues.event(doubt()), path);
+      has_recorded = true;
+    }
+    return true;
+  });
+  return has_recorded;
+}
+
+}  // namespace runbook

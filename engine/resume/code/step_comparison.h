@@ -1,0 +1,89 @@
+#pragma once
+// Compares what finished steps have used with what they would use now.
+
+#include <cstddef>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "engine/advice/correction_list.h"
+#include "engine/base/advice.h"
+#include "engine/journal/records/edited_values.h"
+#include "engine/resume/code/evaluation.h"
+#include "engine/session/run_options.h"
+
+namespace runbook {
+
+struct ComparedSteps {
+  struct Finding {
+    ValueDifferences differences{};
+    bool is_allowed = false;  ///< as in EditedValues
+    std::vector<std::string>
+        inserted{};  ///< the steps that now precede it, but did not when it ran
+  };
+  std::map<std::string, Finding> findings;  ///< also of the steps without differences
+  std::set<std::string> unreached;
+  // As in Evaluation, for the current sources.
+  std::set<std::string> awaited;
+  std::map<std::string, std::string> sources;
+  std::string problem;
+};
+
+struct EditRepair {
+  CommandLine::Options reruns;
+  CorrectionList list;
+  std::set<std::string> steps;    ///< the given ones, and those that use their results
+  CommandLine::Options complete;  ///< also repeats the later steps that may depend on the change
+};
+
+/// Returns a copy in which these steps have used an edited value, as input for engine/advice.
+RunState with_outdated_steps(const RunState& state, const std::set<std::string>& paths);
+
+class StepComparison {
+ public:
+  /// `source` and `parameters` are the current ones.
+  StepComparison(EngineParts& parts, const RunOptions& options, SourceReader source,
+                 Json parameters, RunVersions versions);
+
+  /// Compares each step with the session in which it finished or was accepted.
+  ComparedSteps compare_with_baselines();
+  /// Returns whether that could not compare some work with an edited recipe.
+  bool has_doubts() const { return !doubted_.empty(); }
+  /// Records such work as outdated once the session has kept it. Returns whether there was any.
+  bool record_doubts();
+  /// Compares only the effect of the parameters. The findings include calls of other recipes.
+  ComparedSteps compare_with_parameters(const Json& earlier);
+  /// Returns --rerun for these paths, for the steps that use their results, and for later gates
+  /// with their reads.
+  EditRepair repair(std::set<std::string> paths);
+
+ private:
+  std::vector<EvaluatedRecipe> current_recipes() const;
+  EvaluatedRecipe baseline(EvaluatedRecipe recipe, std::size_t session, bool with_parameters) const;
+  /// Returns the present text of the project's files whose code has changed since that session.
+  const std::map<std::string, std::string>& edited_sources(std::size_t session) const;
+  void find_doubted_steps(ComparedSteps& result);
+  EditedValues doubt() const;
+  /// Returns the snapshots of the wanted gates, with all parameters of that session.
+  std::map<std::string, ValueGraph::Id> approved_values(EvaluatedRecipe recipe,
+                                                        std::size_t session);
+  void compare_baseline(const EvaluatedRecipe& earlier, std::size_t session, const Evaluation& now,
+                        ComparedSteps& result);
+  /// Adds the requests of called recipes after an edit: those of a session, or else the current
+  /// ones.
+  Evaluation with_edited_calls(Evaluation caller, const std::set<std::string>& finished,
+                               std::optional<std::size_t> session);
+  void compare_order(EvaluatedRecipe recipe, const Evaluation& now, ComparedSteps& result);
+
+  const RunState& state_;
+  const RunOptions& options_;
+  SourceReader source_;
+  Json parameters_;
+  EvaluationContext context_;
+  std::set<std::string> doubted_;  ///< until record_doubts()
+  mutable std::map<std::size_t, std::map<std::string, std::string>> edited_sources_;
+};
+
+}  // namespace runbook
