@@ -101,7 +101,7 @@ test('it rejects a run that is waiting, and then cancels no other run', async (t
   await project.exits(10, ...RUN);
   writeRecipe(project, CHECK);
   await project.exits(1, ...RUN, '--fresh');
-  const [, cancel] = /RB\d+.*is waiting[^]*first run:\s+runbook (cancel \S+)/.exec(await project.exits(10, ...RESTART));
+  const [, cancel] = /RB\d+.*is waiting[^]*?runbook (cancel \S+)/.exec(await project.exits(10, ...RESTART));
   assert.deepEqual(await states(project), ['failed', 'waiting']);
   await project.exits(0, ...cancel.split(' '));
   project.write('online', '');

@@ -57,9 +57,9 @@ describe('undo', { concurrency: 2 }, () => {
     const { project, release } = releases(t);
     const [old, later] = [await release('v1'), await release('v2')];
     const terminal = new TerminalRun(project, ['undo', old]);
-    assert.ok((await terminal.expect('[y/N]:')).includes(later));
-    terminal.press('y');
-    assert.doesNotMatch(await terminal.expect('exit 0.'), /y\/N/);
+    assert.ok((await terminal.expect('your choice:')).includes(later));
+    terminal.press('c', 'Enter');
+    assert.doesNotMatch(await terminal.expect('exit 0.'), /y\/N|your choice/);
   });
 });
 
