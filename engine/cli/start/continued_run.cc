@@ -106,6 +106,21 @@ std::vector<std::string> withhold_answers(Store& store, const RunState& state,
   return sentences;
 }
 
+std::string failed_question_text(const RunState& state, const RunOptions& options) {
+  if (phase_now(state, false) != RunPhase::failed) {
+    return {};
+  }
+  const std::string& code = string_field(state.error, "code");
+  const std::string& step = string_field(state.error, "path");
+  if (code == code_text(Code::gate_denied)) {
+    return fmt::format("\"{}\" was denied", one_line(step));
+  }
+  if (code == code_text(Code::gate_expired) && !gives_answer(options, step)) {
+    return fmt::format("\"{}\" has expired", one_line(step));
+  }
+  return {};
+}
+
 void prepare_to_continue(Store& store, Clock& clock, const RunOptions& options,
                          const std::optional<OtherCommit>& commits, bool fails_expired) {
   const auto read_events = [&] {

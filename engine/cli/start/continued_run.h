@@ -19,6 +19,9 @@ std::vector<std::string> withhold_denied_answers(const RunState& state, RunOptio
 /// Also removes the answers that no command of the run itself has given.
 std::vector<std::string> withhold_answers(Store& store, const RunState& state, RunOptions& options);
 
+/// Returns why the run has failed, if a resume would only ask the same question again.
+std::string failed_question_text(const RunState& state, const RunOptions& options);
+
 /// Records what the run's next session must know, wherever it executes: `commits`, and with
 /// `fails_expired` the expiry of the questions that `options` do not answer. Throws
 /// Error(run_locked).

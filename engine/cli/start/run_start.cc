@@ -65,22 +65,6 @@ void report_withheld(Context& context, const std::vector<std::string>& sentences
   }
 }
 
-/// Returns why the run has failed, if a resume would only ask the same question again.
-std::string failed_question_text(const RunState& state, const RunOptions& options) {
-  if (phase_now(state, false) != RunPhase::failed) {
-    return {};
-  }
-  const std::string& code = string_field(state.error, "code");
-  const std::string& step = string_field(state.error, "path");
-  if (code == code_text(Code::gate_denied)) {
-    return fmt::format("\"{}\" was denied", one_line(step));
-  }
-  if (code == code_text(Code::gate_expired) && !gives_answer(options, step)) {
-    return fmt::format("\"{}\" has expired", one_line(step));
-  }
-  return {};
-}
-
 }  // namespace
 
 void RunStart::report_crash() {
