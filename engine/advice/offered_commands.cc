@@ -34,10 +34,18 @@
 namespace runbook {
 namespace {
 
+/// Returns whether an upgrade has changed the steps of an installed recipe. The operator cannot
+/// know its former steps, so a new run is the usual answer.
+bool lacks_work_of_installed_recipe(const RunState& state) {
+  const Error error = Error::from_json(state.error);
+  return error.code == Code::step_renamed && error.detail.contains("is_installed");
+}
+
 void add_restart(RankedAnswers& steps, const RunState& state, const std::string& run) {
   const std::string arguments = restart_arguments(state);
   const bool can_help = state.phase == RunPhase::failed || !unanswered_conflicts(state).empty() ||
-                        Error::from_json(state.error).code == Code::service_gone;
+                        Error::from_json(state.error).code == Code::service_gone ||
+                        lacks_work_of_installed_recipe(state);
   const bool differs_from_resume = arguments.find(" -p ") != std::string::npos ||
                                    std::ranges::any_of(state.steps, has_result, &StepState::state);
   if (arguments.empty() || !can_help || !differs_from_resume ||
@@ -51,6 +59,11 @@ void add_restart(RankedAnswers& steps, const RunState& state, const std::string&
        .meaning = "cancels this run and starts over" + new_run_repeats(state, "; may repeat "),
        .options = {{arguments}, {is_keyed ? "--fresh" : "--restart"}},
        .repeats_calls = confirms_new_run(state)});
+  if (lacks_work_of_installed_recipe(state)) {
+    steps.back().meaning.insert(0, "after an upgrade of runbook: ");
+    const bool must_not_lead = steps.back().repeats_calls && steps.size() > 1;
+    std::rotate(steps.begin() + (must_not_lead ? 1 : 0), steps.end() - 1, steps.end());
+  }
 }
 
 bool needs_yes(const RunState& state, const RankedAnswer& step) {

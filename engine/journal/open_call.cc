@@ -89,7 +89,6 @@ std::string call_command(const CallState& call) {
   return command.empty() ? call.primitive : "`" + one_line(command, kLongestArguments) + "`";
 }
 
-
 std::string listed_calls(const std::vector<std::string>& names) {
   std::string text;
   for (std::size_t i = 0; i < names.size() && i < kNamed; ++i) {

@@ -18,6 +18,7 @@
 #include "engine/cli/shared/steering_command.h"
 #include "engine/cli/start/answer_loop.h"
 #include "engine/cli/start/run_checks.h"
+#include "engine/io/loop.h"
 #include "engine/journal/history.h"
 #include "engine/journal/load.h"
 #include "engine/journal/shown_step.h"
@@ -25,6 +26,7 @@
 #include "engine/journal/undo_order.h"
 #include "engine/journal/waits/open_requests.h"
 #include "engine/resume/other_runs/older_run.h"
+#include "engine/service/service.h"
 #include "engine/session/held_runs.h"
 #include "engine/session/mocked_run.h"
 #include "engine/session/run_options.h"
@@ -45,9 +47,21 @@ std::string open_call_lines(const RunState& state) {
   return text;
 }
 
-std::string plan_text(const RunState& state, const RunOptions& options) {
+/// Returns the run's services that are running in this working directory.
+std::vector<std::string> running_services(Context& context, const Project& project,
+                                          const std::string& run) {
+  Loop loop(context.clock);
+  Services services(loop, run_folder(project, run), run);
+  std::vector<std::string> names = services.names();
+  std::erase_if(names,
+                [&services](const std::string& name) { return !services.status(name).supervised; });
+  return names;
+}
+
+std::string plan_text(const RunState& state, const RunOptions& options,
+                      const std::vector<std::string>& services) {
   const std::vector<std::string>& except = options.except;
-  std::string text = "Steps to undo, in this order:\n";
+  std::string text;
   for (const UndoTarget& target : pending_undos(state, options.include_failed)) {
     const bool left = std::ranges::find(except, target.step->path) != except.end();
     const std::string result = target.record == nullptr
@@ -56,6 +70,12 @@ std::string plan_text(const RunState& state, const RunOptions& options) {
     text += fmt::format("  {}{}{}\n", shown_step(state, target.step->path),
                         left ? "  (excluded by --except)" : "",
                         result == "nil" ? "" : "\n      " + result);
+  }
+  if (!text.empty() || services.empty()) {
+    text.insert(0, "Steps to undo, in this order:\n");
+  }
+  if (!services.empty()) {
+    text += fmt::format("Services to stop: {}\n", fmt::join(services, ", "));
   }
   return text + open_call_lines(state);
 }
@@ -116,8 +136,9 @@ int undo_notifying(Context& context, Notifier& notifier) {
   show_secret_names(context, project, row.id, state);
   const std::string remainder = undo_preview_text(
       state, row.id, pending_undos(state, options.include_failed), context.state_option);
-  const std::string nothing = why_nothing_to_undo(row, state, options);
-  context.err.write((nothing.empty() ? plan_text(state, options) : nothing) + remainder +
+  const std::vector<std::string> services = running_services(context, project, row.id);
+  const std::string nothing = services.empty() ? why_nothing_to_undo(row, state, options) : "";
+  context.err.write((nothing.empty() ? plan_text(state, options, services) : nothing) + remainder +
                     (options.rerun.empty() ? open_request_lines(state, row.id)
                                            : repeated_by_reruns(context, state, options.rerun)));
   if (!nothing.empty() && !is_dry_run) {

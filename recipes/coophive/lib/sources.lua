@@ -15,6 +15,7 @@ local sources = {}
 --- @field cwd string the Hardhat project
 --- @field folder string directory of hardhat-deploy's records
 --- @field env table<string, string> environment variables for Hardhat
+--- @field solver string address of the solver
 
 -- The hash of the source text, which the compiler embeds in each contract. It changes even with a comment.
 local METADATA_HASH = '646970667358221220' .. ('%x'):rep(64)

@@ -185,7 +185,7 @@ local function resume_with(run, manifests)
   run = run:resume()
   test.equal({ run.exit, run.error.message:match '^%S+ has changed' }, { 11, 'project/more.yaml has changed' })
   local steps = {}
-  for _, name in run.error.hint:gmatch "%-%-reuse ('?)([^'\n]-)%1 " do
+  for _, name in run.error.hint:gsub('\n', ' '):gsub('$', ' '):gmatch "%-%-reuse ('?)([^']-)%1 " do
     table.insert(steps, name)
   end
   return run:resume { reuse = steps }

@@ -44,8 +44,13 @@ test('under systemd each process is a unit, which stop disables and clean remove
   its['systemd.unit'] = function(call)
     units[call.name] = units[call.name] or {}
     units[call.name][#units[call.name] + 1] = call.text
+    fs.write(call.folder .. '/units/' .. call.name, call.text, { parents = true })
     its.state().alive[call.name] = true
     return {}
+  end
+  its['process.sh'] = function(call)
+    if call.script:find '/etc/systemd/system' then return { stdout = call.folder .. '/units' } end
+    return { stdout = require('process').sh({ call.script, env = call.env, cwd = call.cwd or call.folder, quiet = true }).stdout }
   end
   its['systemd.status'] = function(call)
     return { active = its.state().alive[call.name] or false }

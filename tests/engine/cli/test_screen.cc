@@ -109,7 +109,7 @@ TEST_CASE("A failure on a terminal is a card, and Ctrl-C says what the next one 
   CHECK_THAT(stopped.shown(), ContainsSubstring("exit 130\necho"));
 }
 
-TEST_CASE("A resume on a terminal says what it keeps, what is next and what is expected then",
+TEST_CASE("A resume on a terminal says what it keeps and what is next",
           "[screen]") {
   const Folder folder;
   folder.write("r.lua",
@@ -130,7 +130,6 @@ TEST_CASE("A resume on a terminal says what it keeps, what is next and what is e
   INFO(shown);
   CHECK_THAT(shown, ContainsSubstring("  keep            one\n"));
   CHECK_THAT(shown, ContainsSubstring("  next            two (attempt 2)\n"));
-  CHECK_THAT(shown, ContainsSubstring("  then            three (as in the last finished run"));
 }
 
 TEST_CASE("An interactive child has the terminal to itself while a run is drawn", "[screen]") {

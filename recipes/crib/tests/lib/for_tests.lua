@@ -327,7 +327,7 @@ function Project:resume_after_edit(run, file, exit)
   assert(problem.message:find(file .. ' has changed', 1, true), problem.message)
   local options = options_of(self, run.options.params)
   options.reuse = {}
-  for _, name in problem.hint:gmatch "%-%-reuse ('?)([^'\n]-)%1 " do
+  for _, name in problem.hint:gsub('\n', ' '):gsub('$', ' '):gmatch "%-%-reuse ('?)([^']-)%1 " do
     table.insert(options.reuse, name)
   end
   return keep(self, run:resume(options), exit)

@@ -46,3 +46,9 @@ test('a recipe that has lost recorded work stops before it acts', async (t) => {
   assert.match(await expect(12, 'resume', 'create1 a1 b1 c1'), /RB1208[^]*does not request: "create"/);
   await expect(0, 'resume --same prepare=create', 'create1 a1 b1 c1 announce2');
 });
+
+test('the stop after such an upgrade offers a new run', async (t) => {
+  const expect = await upgraded(t, { version: 2, first: 'prepare' });
+  const [, command] = (await expect(12, 'resume', 'create1 a1 b1 c1')).match(/^ *runbook (run .* --restart.*)$/m);
+  await expect(0, command, 'create1 a1 b1 c1 prepare2 a2 b2 c2 announce2');
+});
