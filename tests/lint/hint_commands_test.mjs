@@ -25,6 +25,7 @@ const SCANNING_FILES = {
   'view/errors/decision_cards.cc': 'a stored hint',
   'view/errors/failure_card.cc': 'a stored hint',
   'view/run_page.cc': "stored warnings, and a job's hint",
+  'web/pages/conflict_forms.cc': 'the commands of a stored stop',
 };
 
 const ERROR = /\b(?:Error(?: \w+)?|refuse\w*|a\w+_error|format_advice|add_answer|set_decision)\(|\bhint \+?= /;

@@ -54,7 +54,7 @@ test('a dry run of an undo shows its changes, and neither it nor a rejected edit
   await project.exits(0, 'run', 'r.lua');
   assert.match(await project.exits(4, 'undo', '@last', '--dry-run', '--exit-code'), /undo\/outer\/set[^]*-v2[^]*\+v1/);
   writeRecipe(project, "error 'typo'");
-  assert.match(await project.exits(3, 'undo', '@last', '--accept-changes', '--yes'), /hint: .*--accept-changes/);
+  assert.match(await project.exits(3, 'undo', '@last', '--accept-changes', '--yes'), /hint: .*\n.*--accept-changes/);
   writeRecipe(project, "recipe {} error 'typo'");
   assert.match(await project.exits(12, 'undo', '@last', '--accept-changes', '--yes'), /typo[^]*RB1221/);
   assert.deepEqual(project.lines('etc/version'), ['v2']);

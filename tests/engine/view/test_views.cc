@@ -62,7 +62,6 @@ TEST_CASE("the failure card says what, where, why, the command, its last lines a
         "    waiting\n"
         "    error: timed out\n"
         "  log      runbook logs 7f3a-lucky-heron 'roll out'\n"
-        "\n"
         "Next:\n"
         "  Continues at roll out.\n"
         "    runbook resume 7f3a-lucky-heron\n"
