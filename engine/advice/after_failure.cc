@@ -381,6 +381,7 @@ RankedAnswers steps_after_failure(const RunState& state, const std::string& run)
   }
   if (is_of_recipe) {
     add_retry_of_items(steps, state, run);
+    add_mark_with_step_result(steps, state, run, failed);
     add_undo(steps, state, run);
     add_steps_for_changed_files(steps, state, run);
   }

@@ -18,7 +18,6 @@
 #include "engine/journal/permitted_commands.h"
 #include "engine/journal/records/edited_values.h"
 #include "engine/journal/records/file_changes.h"
-#include "engine/journal/repeated_work.h"
 
 namespace runbook {
 namespace {
@@ -129,8 +128,7 @@ RankedAnswers replacements_of(const RunState& state, const RankedAnswer& rerun) 
 RankedAnswer answer_from_step(const RunState& state, RankedAnswer resume, const std::string& step) {
   resume.name = "--from";
   RankedAnswer from = described_answer(state, resume.with("--from", step));
-  if (call_blocking_rewind(repeated_in_steps(state, restarted_steps(state, from.options))) !=
-      nullptr) {
+  if (call_blocking_command(state, from.options) != nullptr) {
     from.condition = "after you mark the interrupted call: ";
     from.is_blocked = true;
   }

@@ -245,8 +245,12 @@ std::string_view answer_id(const Answer& answer) {
 std::vector<CommandLine> safe_commands(const Decision& decision) {
   std::vector<CommandLine> commands;
   for (const Answer& answer : decision.answers) {
-    if (answer.command && !answer.repeats_calls) {
-      commands.push_back(*answer.command);
+    if (!answer.command || answer.repeats_calls) {
+      continue;
+    }
+    CommandLine& command = commands.emplace_back(*answer.command);
+    if (std::exchange(command.needs_confirmation, false)) {
+      std::erase(command.options, CommandLine::Option{"--yes"});
     }
   }
   return commands;

@@ -63,6 +63,7 @@ CommandLine::Options answering_options(const Answer& answer);
 /// Returns the name of a conflict's answer in a web form, such as "--reuse"; empty without a key.
 std::string_view answer_id(const Answer& answer);
 /// Returns the commands for JSON and notifications: those that repeat no finished once call.
+/// Neither shows what a command repeats, so none has the --yes that confirms a risky repetition.
 std::vector<CommandLine> safe_commands(const Decision& decision);
 
 }  // namespace runbook

@@ -148,9 +148,15 @@ RankedAnswers starts_before_interrupted(const RunState& state, const std::string
   }
   constexpr std::size_t kMostStarts = 3;
   for (const std::string& path : preceding_work(state, step, kMostStarts)) {
-    RankedAnswer start = rewind_suggestion(
-        state, run, path,
-        "if " + shown_step(state, path) + " removes the partial work: starts there");
+    const std::string meaning = fmt::format(
+        "if \"{}\" removes the partial work, first mark the call not-done, and then start from "
+        "that step",
+        shown_step(state, path));
+    RankedAnswer start = rewind_suggestion(state, run, path, meaning);
+    if (std::exchange(start.is_blocked, false)) {
+      start.condition.clear();  // the meaning names the mark, which is the previous answer
+    }
+    start.follows_previous = true;
     start.command = "resume";
     start.options = {{"--from", path}};
     start.rank = starts.empty() ? RankedAnswer::Rank::main : RankedAnswer::Rank::unlisted;

@@ -66,12 +66,27 @@ void add_restart(RankedAnswers& steps, const RunState& state, const std::string&
   }
 }
 
+/// A session that has stopped at another target names the --may-change that accepts it in its hint.
+void add_acceptance_of_target(RankedAnswers& steps, const Error& error) {
+  if (error.code != Code::target_unconfirmed || steps.front().command != "resume") {
+    return;
+  }
+  for (const CommandLine& hinted : commands_in(error.hint)) {
+    if (hinted.command == "resume" && has_option(hinted.options, "--may-change")) {
+      steps.front().meaning = "continues after you have restored the environment";
+      RankedAnswer accept = steps.front().with(hinted.options);
+      accept.meaning = "if the run must act on the present target: continues with it";
+      steps.insert(std::next(steps.begin()), std::move(accept));
+      return;
+    }
+  }
+}
+
 bool needs_yes(const RunState& state, const RankedAnswer& step) {
   if (step.has("--from") || step.has("--to")) {
     return !repetition_risks(state, step.options).is_harmless();
   }
-  return step.has("--restart") &&
-         (step.repeats_calls || step.overwrites_files || !open_requests(state).empty());
+  return step.has("--restart") && (step.repeats_calls || !open_requests(state).empty());
 }
 
 /// Puts the marks that decide an interrupted call before the first answer that needs one.
@@ -108,6 +123,7 @@ RankedAnswers as_printed(const RunState& state, RankedAnswers steps, bool confir
   for (RankedAnswer& step : steps) {
     if (confirms && !step.has("--dry-run") && needs_yes(state, step)) {
       step.options = with_confirmation(std::move(step.options));
+      step.needs_confirmation = true;
     }
   }
   if (is_doubtful) {
@@ -146,6 +162,7 @@ RankedAnswers offered_steps(const RunState& state, const std::string& run, Ranke
                      with_kept_options({"cancel", run}, kept_options(state, run)).options));
   }
   steps = with_change_applied_first(state, std::move(steps));
+  add_acceptance_of_target(steps, error);
   add_rewind_to_kept_step(steps, state, run);
   add_rerun_of_kept_reaction(steps, state, run);
   add_restart(steps, state, run);
@@ -178,13 +195,16 @@ RankedAnswers printed_steps(RankedAnswers steps) {
     steps.back().rank = RankedAnswer::Rank::unlisted;
   }
   RankedAnswers printed;
+  bool is_printed = false;
   for (const RankedAnswer& step : steps) {
     const bool is_minor = step.rank == RankedAnswer::Rank::main
                               ? is_correction && step.command == "cancel"
                               : (step.command == "undo" && printed.size() > 1) ||
                                     step.has("--reason") || step.command == "cancel";
-    if (step.rank != RankedAnswer::Rank::unlisted &&
-        !(can_restart && is_minor && !printed.empty()) && printed.size() < limit) {
+    const bool has_room = step.follows_previous ? is_printed : printed.size() < limit;
+    is_printed = has_room && step.rank != RankedAnswer::Rank::unlisted &&
+                 !(can_restart && is_minor && !printed.empty());
+    if (is_printed) {
       printed.push_back(step);
     }
   }

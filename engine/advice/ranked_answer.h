@@ -15,7 +15,6 @@
 namespace runbook {
 
 struct RankedAnswer {
-  using Option = CommandLine::Option;
   /// Orders the list. A stop prints its first three, but none that is `unlisted`.
   enum class Rank : std::uint8_t { main, alternative, last_resort, unlisted };
 
@@ -24,14 +23,14 @@ struct RankedAnswer {
   std::string meaning{};  ///< when it is right, and what it does
   std::string step{};
   std::vector<std::string> words{};  ///< after the step, such as "done"
-  std::vector<Option> options{};
+  CommandLine::Options options{};
   Rank rank = Rank::main;
   /// It repeats a finished once call, which `meaning` names. It is never first, and never in JSON.
   bool repeats_calls = false;
   bool is_recommended = false;  ///< among the answers to a stop
   bool is_choice = false;       ///< runbook cannot tell whether this answer or another is right
   std::string name{};           ///< of an answer, if its first option does not distinguish it
-  bool overwrites_files = false;
+
   bool repeats_failed_command = false;  ///< `meaning` says so
   std::string condition{};              ///< precedes the meaning
   std::string repeated{};       ///< the steps that a correction repeats; follows the condition
@@ -39,16 +38,19 @@ struct RankedAnswer {
   bool is_blocked = false;      ///< an interrupted call must be resolved first
   std::string preparation{};    ///< a shell command that must run first, to delete a Git tag
 
+  bool needs_confirmation = false;  ///< its --yes confirms a repetition that is not harmless
+  bool follows_previous = false;    ///< it is printed if the answer before it is
+
   [[nodiscard]] CommandLine line() const {
-    return {command, run, options, step, words, preparation};
+    return {command, run, options, step, words, preparation, {}, needs_confirmation};
   }
   /// Returns a copy that has the option.
   [[nodiscard]] RankedAnswer with(std::string flag, std::string path = {}) const {
     return with({{.flag = std::move(flag), .step = std::move(path)}});
   }
-  [[nodiscard]] RankedAnswer with(const std::vector<Option>& added) const {
+  [[nodiscard]] RankedAnswer with(const CommandLine::Options& added) const {
     RankedAnswer copy = *this;
-    for (const Option& option : added) {
+    for (const CommandLine::Option& option : added) {
       if (std::ranges::count(copy.options, option) == 0) {
         copy.options.push_back(option);
       }
@@ -69,7 +71,7 @@ struct RankedAnswer {
            (preparation.empty() ? "" : "; first delete any pushed tag");
   }
   [[nodiscard]] bool has(std::string_view flag) const {
-    return std::ranges::any_of(options, [flag](const Option& option) {
+    return std::ranges::any_of(options, [flag](const CommandLine::Option& option) {
       return std::string_view(option.flag).substr(0, option.flag.find(' ')) == flag;
     });
   }

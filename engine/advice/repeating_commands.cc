@@ -51,6 +51,12 @@ std::vector<std::string> restarted_steps(const RunState& state,
   return steps;
 }
 
+const CallState* call_blocking_command(const RunState& state, const CommandLine::Options& options) {
+  const bool rewinds = has_option(options, "--from") || has_option(options, "--to");
+  return rewinds ? call_blocking_rewind(repeated_in_steps(state, restarted_steps(state, options)))
+                 : nullptr;
+}
+
 RankedAnswer with_repeated_work(const RunState& state, RankedAnswer suggestion,
                                 const IsLostCall& is_lost) {
   const std::vector<std::string> steps = restarted_steps(state, suggestion.options);
@@ -62,9 +68,8 @@ RankedAnswer with_repeated_work(const RunState& state, RankedAnswer suggestion,
   }
   const std::string names = once_steps_text(state, calls);
   suggestion.repeats_calls |= !names.empty();
-  const std::string files = rewritten_files(state, steps);
-  suggestion.overwrites_files = !files.empty();
   if (suggestion.name.empty()) {
+    const std::string files = rewritten_files(state, steps);
     suggestion.meaning += files.empty() ? "" : "; overwrites " + files;
     suggestion.meaning += names.empty() ? "" : "; repeats " + names;
     const std::string keys = renewed_keys_text(state, suggestion.options);
@@ -76,10 +81,9 @@ RankedAnswer with_repeated_work(const RunState& state, RankedAnswer suggestion,
       open != nullptr && suggestion.has("--to")) {
     suggestion.repeats_calls = true;
     suggestion.is_blocked = open->resource.empty();
-    suggestion.meaning.insert(
-        0, open->resource.empty()
-               ? "after you mark the interrupted call: "
-               : "after a resume has determined the interrupted call's outcome: ");
+    suggestion.condition = open->resource.empty()
+                               ? "after you mark the interrupted call: "
+                               : "after a resume has determined the interrupted call's outcome: ";
   }
   return suggestion;
 }
@@ -153,7 +157,8 @@ RankedAnswer rewind_suggestion(const RunState& state, const std::string& run, co
       renewed_keys_text(state, rewind.options).empty()) {
     rewind.meaning += "; " + risks.reasons.front();
   }
-  if (!rewind.repeats_calls && !rewind.overwrites_files && risks.is_harmless()) {
+  if (!rewind.repeats_calls && risks.is_harmless() &&
+      rewritten_files(state, restarted_steps(state, rewind.options)).empty()) {
     rewind.options = with_confirmation(std::move(rewind.options));
   }
   return rewind;

@@ -18,6 +18,8 @@ using IsLostCall = std::function<bool(const CallState& call)>;
 /// Returns the steps that the command starts over, without those around them.
 std::vector<std::string> restarted_steps(const RunState& state,
                                          const CommandLine::Options& options);
+/// Returns the interrupted call that must be resolved before the command is accepted, or null.
+const CallState* call_blocking_command(const RunState& state, const CommandLine::Options& options);
 /// Completes the meaning with that work, and sets `repeats_calls`.
 RankedAnswer with_repeated_work(const RunState& state, RankedAnswer suggestion,
                                 const IsLostCall& is_lost = nullptr);

@@ -2,7 +2,7 @@
 
 const PROGRESS = /^\d\d:\d\d:\d\d (\S+) +(.*)$/gm;
 const MORE_CHOICES = /^More choices: .*$/gm;
-const AFTER_ANSWER = /then repeat this command[.:]\s+runbook .*/gi;
+const AFTER_ANSWER = /(?:then repeat this command[.:]|first mark the call not-done,.*)\s+runbook .*/gi;
 const TEMPLATE = /runbook resume .*--same NEW=OLD.*/g;
 const RUN_ID = '[0-9a-f]{4}-[a-z]+-[a-z]+';
 const ARGUMENT = String.raw`(?:'[^'\n]*'|[\w@./=-]*[\w@/=-])`;

@@ -40,9 +40,31 @@ test('an interrupted command can start from the step before it', async (t) => {
   await running.ended;
   project.write('fixed', '');
   const report = await project.exits(11, 'resume');
+  assert.match(report, /not-done .*\n +If "drop" removes the partial work, first mark the call not-done, and then start from that step\.\n.*--from drop.*\nMore choices/);
+  assert.doesNotMatch(await project.exits(0, 'status', '--output', 'json'), /--from/);
   await follow(project, report, 'not-done', 0);
   await follow(project, report, '--from drop', 0);
   assert.deepEqual(project.lines('db'), ['row']);
+});
+
+const SHIP = "local version = step('ship', function() return sh 'kill -9 $$' end)";
+
+for (const [mark, use] of [['done', 'step(\'tag\', function() return version.text end)'], ['call-done', 'output { tag = version.text }']]) {
+  test(`a failure after mark ${mark} without a result offers to supply the step's result`, async (t) => {
+    const project = projectWith(t, `${SHIP} ${use}`);
+    await project.exits(11, 'run', 'r.lua');
+    await project.exits(0, 'mark', '@last', 'ship', mark, '--reason', 'seen');
+    const report = await project.exits(1, 'resume');
+    await follow(project, report.replace('--result JSON', `--result '{"text": "v2"}'`), 'ship done --result', 0);
+    await project.exits(0, 'resume');
+  });
+}
+
+test('a failed command after such a mark does not offer that', async (t) => {
+  const project = projectWith(t, `${SHIP} step('tag', function() sh 'false' end)`);
+  await project.exits(11, 'run', 'r.lua');
+  await project.exits(0, 'mark', '@last', 'ship', 'done', '--reason', 'seen');
+  assert.doesNotMatch(await project.exits(1, 'resume'), /--result/);
 });
 
 test('the first answer for a deleted input starts at the work that may create it', async (t) => {

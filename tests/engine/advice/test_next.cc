@@ -121,9 +121,11 @@ struct GaveUp {
 TEST_CASE("what a recipe did after a failure that it caught decides how it is tried again",
           "[view]") {
   using Commands = std::vector<std::string>;
-  CHECK(GaveUp{}.advice() == Commands{"runbook rewind 7f3a --to look"});
-  CHECK(GaveUp{.had_switched = true}.advice() == Commands{"runbook rewind 7f3a --to look"});
-  CHECK(GaveUp{.has_reacted = true}.advice() == Commands{"runbook rewind 7f3a --to look"});
+  // Without --yes, the rewind only lists the failed command that it would repeat.
+  const Commands rewind{"runbook status 7f3a", "runbook rewind 7f3a --to look"};
+  CHECK(GaveUp{}.advice() == rewind);
+  CHECK(GaveUp{.had_switched = true}.advice() == rewind);
+  CHECK(GaveUp{.has_reacted = true}.advice() == rewind);
   CHECK(GaveUp{.has_reacted = true, .calls = true}.advice() == Commands{"runbook cancel 7f3a"});
   CHECK(GaveUp{.had_switched = true, .has_reacted = true}.advice() ==
         Commands{"runbook cancel 7f3a"});

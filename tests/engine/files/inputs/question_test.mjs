@@ -44,7 +44,9 @@ describe('status is first if the repetition is not harmless, and the printed com
       assert.equal(flags(applying(report)), '--from build --yes');
       assert.match(applying(report), reason);
       assert.doesNotMatch(report, /recommended/i);
-      assert.match((await status(project)).next[0], /^runbook status /);
+      const { next } = await status(project);
+      assert.match(next[0], /^runbook status /);
+      assert.doesNotMatch(next.join(), /--yes/, 'JSON does not show what a command repeats');
       await project.exits(2, 'resume', '--from', 'build');
       assert.equal(project.read('out'), 'old');
       await project.follow(0, applying(report));
