@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "engine/advice/gate_evidence.h"
 #include "engine/advice/next_commands.h"
 #include "engine/advice/run_warnings.h"
@@ -225,6 +227,11 @@ Decision status_decision(const RunState& state, const RunFacts& facts, bool conf
   known.can_ask = !confirms;
   known.shows_state = true;
   return decision_of(state, known);
+}
+
+bool is_in_conflict(const RunState& state, const StepState& step) {
+  return (step.state == State::interrupted || step.state == State::unknown) &&
+         std::ranges::count(unanswered_conflicts(state), step.path, &OpenConflict::step) > 0;
 }
 
 std::string_view phase_label(const RunState& state, bool driven) {

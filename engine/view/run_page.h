@@ -58,6 +58,8 @@ DecisionFacts decision_facts(const RunState& state, const RunFacts& facts);
 Decision status_decision(const RunState& state, const RunFacts& facts, bool confirms = false);
 /// Returns shown_phase() for people: a run that has stopped at a conflict "needs a decision".
 std::string_view phase_label(const RunState& state, bool driven);
+/// Returns whether the run has stopped at a conflict in this unfinished step.
+bool is_in_conflict(const RunState& state, const StepState& step);
 
 /// Returns the steps of a finished run with their times; the items of a large loop are one line.
 std::string step_outline(const RunState& state);

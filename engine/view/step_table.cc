@@ -11,7 +11,6 @@
 #include "engine/base/path.h"
 #include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/shown_step.h"
-#include "engine/journal/stops/open_conflicts.h"
 #include "engine/journal/waits/suspended_waits.h"
 #include "engine/view/answered_question.h"
 #include "engine/view/errors/stop_reason.h"
@@ -64,13 +63,8 @@ std::string step_line(const RunState& run, const StepState& step, const RunFacts
   } else if (state == State::running || state == State::waiting) {
     time = format_duration(std::chrono::milliseconds(facts.now - started));
   }
-  const bool has_conflict =
-      (state == State::interrupted || state == State::unknown) &&
-      std::ranges::count(unanswered_conflicts(run), step.path, &OpenConflict::step) > 0;
-  std::string line =
-      fmt::format("  {:<11} {}",
-                  has_conflict ? std::string_view("conflict") : std::string_view(state_name(state)),
-                  shown_step(run, step.path));
+  const std::string_view label = is_in_conflict(run, step) ? "conflict" : state_name(state);
+  std::string line = fmt::format("  {:<11} {}", label, shown_step(run, step.path));
   if (step.attempts > 1 && step.kind != Kind::gate && !suspension) {
     line += fmt::format("  attempt {}", step.attempts);
   }

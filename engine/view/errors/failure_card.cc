@@ -32,6 +32,19 @@ namespace {
 constexpr std::size_t kOtherFailures = 20;
 constexpr std::size_t kOpenCalls = 8;
 
+/// Returns a list of arguments as a command line, or the first line of a script.
+std::string failed_command_text(const Json& command) {
+  if (command.is_string()) {
+    return first_line(command.get<std::string>(), 2000);
+  }
+  std::string text;
+  for (const Json& word : command) {
+    text += (text.empty() ? "" : " ") +
+            (word.is_string() ? shell_word(word.get<std::string>()) : value_text(word));
+  }
+  return text;
+}
+
 /// Adds the command, unless the message has it.
 void add_command(Card& card, const Error& error) {
   const Json& detail = error.detail;
@@ -219,18 +232,6 @@ void add_failure(Card& card, const CardFacts& facts, const std::vector<std::stri
 }
 
 }  // namespace
-
-std::string failed_command_text(const Json& command) {
-  if (command.is_string()) {
-    return first_line(command.get<std::string>(), 2000);
-  }
-  std::string text;
-  for (const Json& word : command) {
-    text += (text.empty() ? "" : " ") +
-            (word.is_string() ? shell_word(word.get<std::string>()) : value_text(word));
-  }
-  return text;
-}
 
 std::string site_of(const Json& detail, const StepState* step) {
   if (detail.is_object() && detail.contains("file") && detail.contains("line")) {

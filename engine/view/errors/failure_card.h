@@ -44,8 +44,6 @@ void add_site(Card& card, const CardFacts& facts, const StepState* step);
 void add_open_calls(Card& card, const CardFacts& facts, std::string_view except);
 /// Returns the path of the step's log; empty if it has none, or if `step` is null.
 std::string log_of(const CardFacts& facts, const StepState* step);
-/// Returns a list of arguments as a command line, or the first line of a script.
-std::string failed_command_text(const Json& command);
 /// Returns what decision_of() needs for the card.
 DecisionFacts decision_facts(const CardFacts& facts);
 void add_answers(Card& card, const CardFacts& facts, const Decision& decision);

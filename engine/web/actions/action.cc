@@ -263,7 +263,14 @@ class RunActionReader {
     if (chosen == answers.end() || !chosen->options) {
       throw stale_form_error("the list of answers");
     }
-    for (const auto& [name, value] : *chosen->options) {
+    const std::string& typed = form_.text("renamed");
+    if (chosen->needs_names() && typed.find('=') == std::string::npos) {
+      action_.problems["renamed"] = "Enter both names, separated by =.";
+      return;
+    }
+    for (const auto& [name, printed] : *chosen->options) {
+      const std::string& value =
+          name == "--same" && printed == kRenamePlaceholder ? typed : printed;
       if (command().contains(name, value) || (name == "--yes" && command().is_plan)) {
         continue;
       }

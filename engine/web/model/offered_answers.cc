@@ -6,6 +6,7 @@
 
 #include "engine/advice/command_scanner.h"
 #include "engine/advice/invocation.h"
+#include "engine/advice/repeating_commands.h"
 #include "engine/advice/suggested_commands.h"
 #include "engine/base/advice_text.h"
 #include "engine/base/numbers/hash.h"
@@ -14,8 +15,9 @@
 namespace runbook::web {
 namespace {
 
-/// The values that an operator must replace before a printed command works.
-constexpr std::array<std::string_view, 3> kAnswerPlaceholders{"STEP", "NEW=OLD", "PATTERN"};
+/// The values that an operator must replace before a printed command works. The form has no field
+/// for these, because it cannot show which work the typed value would execute.
+constexpr std::array<std::string_view, 2> kAnswerPlaceholders{"STEP", "PATTERN"};
 
 std::optional<OfferedAnswer::Options> selectable_options(const CommandLine& command,
                                                          const std::string& run) {
@@ -51,6 +53,11 @@ std::string OfferedAnswer::id() const {
   return to_hex(sha256(meaning + "\n" + command));
 }
 
+bool OfferedAnswer::needs_names() const {
+  const Options::value_type rename("--same", kRenamePlaceholder);
+  return options && std::ranges::count(*options, rename) > 0;
+}
+
 bool OfferedAnswers::has_selectable() const {
   return std::ranges::any_of(answers,
                              [](const OfferedAnswer& one) { return one.options.has_value(); });
@@ -66,11 +73,16 @@ OfferedAnswers recorded_answers(const RunState& state, const RunFacts& facts) {
       .heading = "Answers", .findings = decision.findings, .is_choice = decision.is_choice};
   bool has_alternative = false;
   for (const Answer& answer : decision.answers) {
-    if (answer.command && answer.command->command == "resume" &&
-        !has_option(answer.command->options, "--retry-failed")) {
-      offered.answers.push_back(offered_answer(answer, facts.row.id));
-      has_alternative = has_alternative || (!answer.is_minor && answer.command->options != plain);
+    if (!answer.command || has_option(answer.command->options, "--retry-failed") ||
+        (answer.is_minor && answer.command->command != "resume")) {
+      continue;
     }
+    OfferedAnswer& added = offered.answers.emplace_back(offered_answer(answer, facts.row.id));
+    if (call_blocking_command(state, answer.command->options) != nullptr) {
+      added.options.reset();  // a mark must come first
+    }
+    has_alternative =
+        has_alternative || (added.options && !answer.is_minor && answer.command->options != plain);
   }
   return has_alternative ? offered : OfferedAnswers();
 }

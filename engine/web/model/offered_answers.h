@@ -14,6 +14,8 @@
 
 namespace runbook::web {
 
+inline constexpr const char* kRenamePlaceholder = "NEW=OLD";
+
 struct OfferedAnswer {
   using Options = std::vector<std::pair<std::string, std::string>>;  ///< names and unquoted values
 
@@ -23,6 +25,8 @@ struct OfferedAnswer {
 
   /// Changes with the meaning and the command, so an outdated form selects nothing.
   [[nodiscard]] std::string id() const;
+  /// Returns whether it has --same NEW=OLD. The form's field `renamed` replaces that value.
+  [[nodiscard]] bool needs_names() const;
 };
 
 struct OfferedAnswers {
@@ -35,8 +39,8 @@ struct OfferedAnswers {
   [[nodiscard]] bool has_selectable() const;
 };
 
-/// Returns the `resume` answers to the stop that the journal has recorded. Returns none if a plain
-/// resume is the only one, or if the stop has controls of its own.
+/// Returns the answers to the stop that the journal has recorded. Returns none if the form can only
+/// give a plain resume, or if the stop has controls of its own.
 OfferedAnswers recorded_answers(const RunState& state, const RunFacts& facts);
 
 /// Encodes the decision of an error that has rejected a resume of `run`; null if it has none.

@@ -127,6 +127,10 @@ Html answer_fields(const Site& site, const RunView& run, const OfferedAnswers& o
                   {answer.id(), html_if("{}.", meaning), command})
             : html("<p>{}{}{}</p>",
                    {meaning, command.empty() ? "." : " (on the command line):", command});
+    if (answer.needs_names()) {
+      fields += text_field("renamed", kRenamePlaceholder,
+                           "The new and the old path of the step, such as pay invoice=pay.");
+    }
   }
   return html("<fieldset><legend>{}</legend>{}</fieldset>",
               {run.text.block(offered.heading, std::string::npos), fields});

@@ -50,9 +50,9 @@ std::string page_link(Fields query, const std::map<std::string, std::string>& ch
   return "?" + query.encoded();
 }
 
-Html state_icon(std::string_view state) {
+Html state_icon(std::string_view state, std::string_view label) {
   return html(R"(<svg class="icon {}" role="img" aria-label="{}"><use href="#icon-{}"/></svg>)",
-              {state, state, state});
+              {state, label.empty() ? state : label, state});
 }
 
 Html box(std::string_view title, const Html& body) {

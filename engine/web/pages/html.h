@@ -45,7 +45,8 @@ struct Page {
 
 /// Returns "?QUERY", relative to the application. An empty change removes a field.
 std::string page_link(Fields query, const std::map<std::string, std::string>& changes);
-Html state_icon(std::string_view state);
+/// The icon is labelled with the state, unless `label` is given.
+Html state_icon(std::string_view state, std::string_view label = {});
 /// Returns a titled box; nothing if the body is empty.
 Html box(std::string_view title, const Html& body);
 /// Returns a command with a button that copies it.

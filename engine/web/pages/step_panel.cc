@@ -5,6 +5,7 @@
 #include <string>
 
 #include "engine/report/html_text.h"
+#include "engine/view/run_page.h"
 #include "engine/web/pages/action_forms.h"
 
 namespace runbook::web {
@@ -97,6 +98,7 @@ Html step_panel(const RunView& run, const User& user, const Fields& query, const
                  chosen == name ? "true" : "false", title,
                  html_if(R"( <span class="count">{}</span>)", count)});
   };
+  const std::string label = is_in_conflict(run.state, step) ? "conflict" : summary.state;
   const bool is_waiting = step.state == State::running || step.state == State::waiting;
   const Html content = chosen == "log" ? log_tab(run, query, step)
                                        : html(R"(<div class="content" tabindex="0">{}</div>)",
@@ -105,7 +107,7 @@ Html step_panel(const RunView& run, const User& user, const Fields& query, const
       R"(<section class="box panel" id="panel" tabindex="-1" aria-label="Selected step"><header><div><h2>{}{}</h2>)"
       R"(<div class="muted">{}{}{}{}</div></div><div class="buttons">{}</div></header>)"
       R"(<nav class="tabs" aria-label="Details">{}{}{}{}</nav>{}{}</section>)",
-      {state_icon(summary.state), summary.path, summary.state, html_if(" · {}", summary.duration),
+      {state_icon(summary.state, label), summary.path, label, html_if(" · {}", summary.duration),
        html_if(" · {}", run.text.line(step.site.text())),
        html_if(" · {}",
                is_waiting || step.marked || step.state == State::skipped ? summary.remark : ""),

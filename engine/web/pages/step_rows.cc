@@ -13,6 +13,7 @@
 #include "engine/base/path.h"
 #include "engine/journal/shown_step.h"
 #include "engine/report/html_steps.h"
+#include "engine/view/run_page.h"
 #include "engine/web/model/search_text.h"
 
 namespace runbook::web {
@@ -25,11 +26,15 @@ constexpr std::size_t kFirstChildren = 20;
 constexpr std::size_t kMoreChildren = 200;
 constexpr std::size_t kMaxRows = 2000;
 
-/// The key of an item matches as it is shown (a%2Fx.txt), and as the recipe has it (a/x.txt).
 bool path_matches(std::string_view path, const std::string& filter) {
-  const std::string as_one_key = fmt::format("{}", fmt::join(path_segments(path), escape_key("/")));
-  return search_text(std::string(path)).find(filter) != std::string::npos ||
-         search_text(as_one_key).find(search_text(escape_key(filter))) != std::string::npos;
+  return search_text(std::string(path)).find(filter) != std::string::npos;
+}
+
+/// Returns the last segment of the path. An item has its key as the recipe wrote it.
+std::string node_name(const StepNode& node) {
+  const std::string_view segment = last_segment(node.path);
+  const bool is_item = node.step != nullptr && node.step->kind == Kind::item;
+  return is_item ? unescape_key(segment) : std::string(segment);
 }
 
 class StepRows {
@@ -79,7 +84,7 @@ class StepRows {
     std::size_t count = 0;
     for (const StepNode& node : run_.tree) {
       const std::string name = shown_step(run_.state, node.path);
-      const bool is_match = node.state == filter || path_matches(name, filter) ||
+      const bool is_match = state_label(node) == filter || path_matches(name, filter) ||
                             (name != node.path && path_matches(node.path, filter));
       if (node.step != nullptr && is_match && ++count <= kMoreChildren) {
         rows += html("<li>{}</li>", {step_link(node, name)});
@@ -130,11 +135,16 @@ class StepRows {
     return node.state;
   }
 
+  std::string state_label(const StepNode& node) const {
+    const bool has_conflict = node.step != nullptr && is_in_conflict(run_.state, *node.step);
+    return has_conflict ? "conflict" : shown_state(node);
+  }
+
   Html cells(const StepNode& node, std::string_view name, const ReportStep& shown) const {
     return html(
         R"({}<span class="name">{} <span class="muted">{}</span></span><span class="duration">{}</span>{})",
-        {state_icon(shown_state(node)), run_.text.line(name), shown.remark, shown.duration,
-         Html::trusted(html_track(shown.bars))});
+        {state_icon(shown_state(node), state_label(node)), run_.text.line(name), shown.remark,
+         shown.duration, Html::trusted(html_track(shown.bars))});
   }
 
   Html step_link(const StepNode& node, std::string_view name) const {
@@ -173,7 +183,7 @@ class StepRows {
   Html subtree(std::size_t index) {
     ++rows_;
     const StepNode& node = run_.tree[index];
-    Html row = node.step == nullptr ? Html() : step_link(node, last_segment(node.path));
+    Html row = node.step == nullptr ? Html() : step_link(node, node_name(node));
     if (!node.children.empty()) {
       const bool is_open = shown_children(index) > 0;
       const Html toggle =

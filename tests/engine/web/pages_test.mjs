@@ -138,6 +138,7 @@ test('searches ignore the case of any letter, and find items by their keys and l
   for (const [filter, count] of [['a/x.txt', 1], ['copy/a/x', 1], ['a%2Fx', 1], ['b*', 1], ['ärger', 1], ['copy/', 3], ['a/y', 0]]) {
     assert.match((await server.get('page', { run, filter })).html, new RegExp(`>${count} matching step`), filter);
   }
+  assert.match((await server.get('page', { run })).html, /class="name">a\/x\.txt /);
 });
 
 test('the list shows that a gate has expired, although no event says so', async (t) => {

@@ -54,6 +54,15 @@ test('a result can be added to the mark of a call', async (t) => {
   assert.deepEqual([(await status(project)).outputs, project.lines('began').length], [{ version: '1.4' }, 1]);
 });
 
+test('a result can be added to the mark of a step', async (t) => {
+  const { project, server, run } = await killedRun(t, `output { version = step('read', function() return ${HOLD} end).text }`);
+  await server.act(run, 'mark', 1, { ...CONTINUE, as: 'done', reason: 'checked' });
+  assert.match(await server.shows(run, /Failed after/), /read done --result JSON/);
+  await server.act(run, 'mark', 1, { ...CONTINUE, as: 'done', reason: 'checked', result: '{"text": "1.4"}' });
+  await server.shows(run, /Succeeded/);
+  assert.deepEqual((await status(project)).outputs, { version: '1.4' });
+});
+
 for (const [action, as, offered] of [['mark', 'failed', ['not-done', 'done', 'failed']], ['mark', 'done', ['not-done', 'done']], ['skip', '', ['not-done', 'done', 'failed']]]) {
   test(`${action} ${as} can be withdrawn`, async (t) => {
     const { project, server, run } = await servedJob(t, 1, "step('a', function() assert(require('fs').exists 'fixed') sh 'echo x >>ran' end)");

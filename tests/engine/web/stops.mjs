@@ -12,21 +12,29 @@ step('check', function() assert(require('fs').exists 'fixed') end)`;
 const rename = (project) => project.write('job.lua', recipe(ODD));
 const changeVariable = (project) => (project.env.V = 'two');
 
-/** `isRecorded`: a session starts and stops. Otherwise the resume is rejected. */
+const commit = (project) => project.sh('git init -q; git add job.lua; git -c user.name=a -c user.email=a@b commit -q --allow-empty -m change');
+const switchBranch = async (project) => {
+  await project.sh('git switch -qc other');
+  await commit(project);
+};
+
+/** `isRecorded`: a session starts and stops. Otherwise the resume is rejected, and the form matches `shown`. */
 export const STOPS = [
   { name: 'a renamed step is kept', change: rename, isRecorded: true, option: '--same', ledger: ['one'] },
   { name: 'a renamed step is new', change: rename, isRecorded: true, option: '--removed', ledger: ['one', 'one'] },
-  { name: 'a changed parameter is applied', change: changeVariable, option: '--from', ledger: ['one', 'two'] },
-  { name: 'a changed parameter is kept', change: changeVariable, option: '--keep', ledger: ['one'] },
+  { name: 'a changed parameter is applied', change: changeVariable, shown: /RB0108[^]*on the command line[^]*--restart/, option: '--from', ledger: ['one', 'two'] },
+  { name: 'a changed parameter is kept', change: changeVariable, shown: /RB0108[^]*on the command line[^]*--restart/, option: '--keep', ledger: ['one'] },
+  { name: 'another commit is accepted', prepare: commit, change: switchBranch, shown: /RB1235/, option: '--accept-changes', ledger: ['one'] },
 ];
 
 /** Returns a project whose failed run stops at its next resume. */
-export async function projectBefore(t, { change }) {
+export async function projectBefore(t, { prepare, change }) {
   const project = new Project(t, { V: 'one' });
   project.write('job.lua', recipe('pay'));
+  await prepare?.(project);
   await project.exits(1, 'run', 'job.lua');
   project.write('fixed', '');
-  change(project);
+  await change(project);
   return project;
 }
 
