@@ -35,7 +35,7 @@ function chart(project, templates) {
 
 const MIGRATE = manifest('Pod', hook('migrate', 'pre-install'), { spec: POD });
 /** The first choice after the log is to repeat the call. Its condition is not whether the call finished, which is known. */
-const OFFERS_REPEAT = 'Next:[^.]*[.] runbook logs [^.]* may be done twice[^.]*[.] runbook mark [^ ]* s not-done';
+const OFFERS_REPEAT = 'Next: choose one[.][^.]*[.] runbook logs [^.]* may be done twice[^.]*[.] runbook mark [^ ]* s not-done';
 const MIGRATE_AGAIN = `"$1" mark @last s not-done --reason checked; kubectl delete pod/migrate; succeed pod/migrate &`;
 
 /** Interrupts an install while it waits for the pod `slow`. A hook and another object share the value of `token`. */

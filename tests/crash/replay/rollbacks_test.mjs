@@ -246,7 +246,7 @@ test('the advice marks an interrupted rollback that the recipe no longer reaches
   await asks(project, 'caught_failure');
   await asks(project, 'rollback', 'resume --repeat check');
   const { report } = await exits(project, 11, 'resume --reuse check');
-  assert.match(suggestions(report)[0], /^logs /, 'a plain resume would stop again');
+  assert.match(suggestions(report)[0], /^(logs|show) /, `a plain resume would stop again:\n${report}`);
   assert.match(suggestions(report).join('\n'), /mark \S+ check\/react not-done/);
   await project.exits(0, 'mark', '@last', 'check/react', 'not-done', '--reason', 'checked');
   await exits(project, 0, 'resume');

@@ -41,7 +41,7 @@ async function takeFirstSuggestion(project, { report }, pattern = /./) {
   const offered = suggestions(report).filter((line) => !(line.startsWith('mark ') && /marks the interrupted call/i.test(report)));
   const [command, run, ...flags] = offered.find((line) => pattern.test(line)).trim().split(' ');
   if (command === 'resume') return flags;
-  if (command === 'rewind' && report.includes('after you mark the interrupted call')) {
+  if (command === 'rewind' && /after you mark the interrupted call/i.test(report)) {
     await markInterruptedCall(project, /unknown +\S+ in (\S+):/.exec(report)[1]);
   }
   await project.exits(0, command, run, ...flags, ...(command === 'rewind' ? ['--yes'] : []));

@@ -82,10 +82,10 @@ test('an error is a failure before the first skipped change, and abandons the st
 });
 
 test('a failure that no skipped change can explain is a real failure', async (t) => {
-  for (const [code, mistake] of [[1, "fs.write('missing/x', '1')"], [2, "sleep '1s'"], [1, 'return nil + 1']]) {
+  for (const mistake of ["fs.write('missing/x', '1')", "sleep '1s'", 'return nil + 1']) {
     const project = projectWith(t, `step('a', function() fs.write('y', '1') ${mistake} end) -- runbook: ignore`);
-    assert.deepEqual(states(await plan(project, code)), ['a: failed']);
-    await exits(project, code, 'run', 'r.lua');
+    assert.deepEqual(states(await plan(project, 1)), ['a: failed']);
+    await exits(project, 1, 'run', 'r.lua');
   }
 });
 

@@ -97,6 +97,14 @@ describe('live output', { concurrency: 4 }, () => {
     assert.deepEqual(screen.match(/(?<=^ {2}[|│] ).*/gm), ['kept1', 'Waiting', 'kept2'], screen);
   });
 
+  test('an item is shown as it was written, while it runs and afterwards', async (t) => {
+    const project = projectWith(t, "each('load', { 'data/a.csv' }, function() sh 'echo loading; hold a' end)");
+    const terminal = inTree(project);
+    assert.match(await shows(terminal, /loading/), /data\/a\.csv/);
+    project.write('a', '');
+    assert.doesNotMatch(await shows(terminal, /exit 0/), /%2F/);
+  });
+
   test('a long loop keeps the output of ten items, and CI keeps none', async (t) => {
     const loop = `each('item', { ${[...'abcdefghijkl'].map((name) => `'${name}'`)} }, function() sh 'echo printed' end)`;
     assert.equal((await shows(inTree(projectWith(t, loop)), /exit 0/)).match(/printed/g).length, 10);

@@ -143,9 +143,9 @@ void decides(Scene& scene) {
       "  intended  process.run {\"argv\":[\"bank\",\"transfer\",\"1000\"]}",
       "  begun     2026-09-21T14:13:25.000Z, attempt 1",
       "  evidence  pay was interrupted in process.run: runbook cannot check whether it took effect",
-      "  [r]un again  rerun the whole step, repeating its side effects",
-      "  [d]one       mark the whole step done, enter its result and continue",
-      "  [f]ailed     mark the step failed; the recipe receives the error",
+      "  r[e]run      rerun the whole step, repeating its side effects",
+      "  [m]ark done  mark the whole step done, enter its result and continue",
+      "  fa[i]led     mark the step failed; the recipe receives the error",
       "  [x] leave    decide later with runbook mark"};
   prompt.ask = "your choice: ";
   scene.view.prompt(&prompt);
