@@ -8,7 +8,7 @@
 #include "engine/base/error.h"
 #include "engine/base/identity.h"
 #include "engine/cluster/job_request.h"
-#include "engine/cluster/submit.h"
+#include "engine/cluster/submission_record.h"
 #include "engine/journal/load.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/waits/expired_questions.h"

@@ -11,6 +11,7 @@
 #include "engine/base/fs/temporary_directory.h"
 #include "engine/base/library_error.h"
 #include "engine/cluster/job_request.h"
+#include "engine/cluster/submission_record.h"
 #include "engine/cluster/submit.h"
 #include "engine/cluster/workspace.h"
 #include "engine/files/file_archive.h"

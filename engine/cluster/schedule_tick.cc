@@ -12,7 +12,7 @@
 #include "engine/base/duration.h"
 #include "engine/base/tick_key.h"
 #include "engine/cluster/schedule.h"
-#include "engine/cluster/submit.h"
+#include "engine/cluster/submission_record.h"
 #include "engine/files/file_archive.h"
 #include "engine/journal/load.h"
 #include "engine/journal/records/parameter_records.h"

@@ -2,10 +2,8 @@
 // Submits a run to a cluster. The submission is durable before its job is created, so a crash in
 // between leaves a run that `resume` submits again.
 
-#include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "engine/base/error.h"
 #include "engine/cluster/cluster_context.h"
@@ -48,21 +46,6 @@ bool has_unfinished_request(const RunState& state);
 
 /// Returns the ID of the run if the error is that its job could not be created; otherwise "".
 std::string run_without_job(const Error& error);
-
-/// Records the run and its first submission in one commit, after `archive` if that is not empty.
-/// Throws Error(unfinished_run | lock_held | run_locked | once_for_ended) if a run blocks it.
-void record_submitted_run(const ClusterContext& context, const RunDraft& draft,
-                          const Submission& first, const std::string& archive);
-
-/// Returns the record of a submission. With `continues`, it keeps the previous one's progress.
-event::ValueRecorded submission_event(const Submission& submission, bool continues);
-
-/// Ends the open submission without a session. REQUIRES: the run's lock.
-void end_submission(const ClusterContext& context, const std::string& run, const Error& cause);
-
-/// Appends events of the run itself in one commit. REQUIRES: the run's lock.
-void append_run_events(const ClusterContext& context, const std::string& run,
-                       const std::vector<Payload>& payloads);
 
 /// Replaces a bare `runbook resume` in the hint with the command that submits this run again.
 Error with_run_in_hint(Error error, const std::string& run, Purpose purpose);

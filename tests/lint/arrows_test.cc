@@ -1,5 +1,4 @@
 // Who may include whom. An arrow reaches all that its end reaches.
-#include <algorithm>
 #include <map>
 #include <regex>
 #include <set>
@@ -112,31 +111,6 @@ const std::map<std::string, Folders> kInnerArrows = {
     {"engine/cli", {"engine/cli/completion", "engine/cli/doctor"}},
 };
 
-/// Third-party libraries whose headers are heavy or whose use is one folder's business.
-const std::map<std::string, Folders> kLibraries = {
-    {"<CLI/", {"engine/cli"}},
-    {"<yaml-cpp/", {"engine/base/formats", "engine/recipe"}},
-    {"<toml++/", {"engine/base/formats", "modules/chainlink"}},
-    {"<kainjow/", {"modules/template"}},
-    {"<dtl/", {"engine/step"}},
-    {"<boost/beast", {"engine/io/rpc", "engine/web/http"}},
-    {"<cmark", {"engine/web/pages"}},
-    {"<spdlog/", {"engine/base"}},
-    {"<sqlite3", {"engine/store"}},
-    {"<libpq", {"engine/store/postgres"}},
-    {"<curl/", {"engine/io/http"}},
-    {"<boost/process", {"engine/io/process"}},
-    {"<openssl/",
-     {"engine/base", "engine/base/numbers", "engine/base/text", "engine/io/http", "modules/crypto",
-      "modules/eth/keys"}},
-    {"<secp256k1", {"modules/eth/keys"}},
-    {"<lua.hpp",
-     {"engine/lua", "engine/lua/calls", "engine/lua/calls/secrets", "engine/lua/globals",
-      "engine/recipe", "engine/session", "engine/resume/code", "engine/check"}},
-    {"<luajit", {"engine/lua"}},
-    {"<boost/multiprecision", {"engine/base/numbers"}},
-};
-
 /// Families of modules that build on others; all others stand alone.
 const std::map<std::string, Folders> kModuleArrows = {
     {"compose", {"docker"}}, {"devspace", {"helm"}},    {"hardhat", {"eth"}}, {"helm", {"kubectl"}},
@@ -158,20 +132,6 @@ Folders reach(const Arrows& arrows, const std::string& folder, Folders reached =
     reached = reach(arrows, one, reached);
   }
   return reached;
-}
-
-/// What is included, with quotes or angles: "engine/base/error.h" without its quotes, <string>
-/// with.
-std::vector<std::string> includes_of(const File& file) {
-  std::vector<std::string> includes;
-  for (const std::string& line : split(file.text, '\n')) {
-    if (line.starts_with("#include \"")) {
-      includes.push_back(line.substr(10, line.rfind('"') - 10));
-    } else if (line.starts_with("#include <")) {
-      includes.push_back(line.substr(9));
-    }
-  }
-  return includes;
 }
 
 /// "json" of `require 'json'`, without what comments show.
@@ -301,9 +261,6 @@ TEST_CASE("Every row is of a folder that there is", "[lint]") {
   for (const auto& [folder, reached] : kInnerArrows) {
     check(folder);
   }
-  for (const auto& [library, wrapping] : kLibraries) {
-    std::ranges::for_each(wrapping, check);
-  }
   for (const auto& [module, families] : kModuleArrows) {
     check("modules/" + module);
   }
@@ -351,52 +308,4 @@ TEST_CASE("Modules in Lua require what no library replaces, and the families tha
   }
   expect_none(complaints);
   CHECK(count > 10);
-}
-
-TEST_CASE("Includes are rooted at the repository", "[lint]") {
-  std::vector<std::string> complaints;
-  for (const File& file : all_files()) {
-    for (const std::string& included :
-         is_cpp(file) ? includes_of(file) : std::vector<std::string>()) {
-      const bool rooted = included.starts_with('<') || included.starts_with("engine/") ||
-                          included.starts_with("modules/") || included.starts_with("tests/") ||
-                          included.starts_with("examples/demo/");
-      if (!rooted) {
-        complaints.push_back(file.path + " includes " + included);
-      }
-    }
-  }
-  expect_none(complaints);
-}
-
-TEST_CASE("A third-party library is known to the folder that wraps it", "[lint]") {
-  std::vector<std::string> complaints;
-  for (const File& file : all_files()) {
-    const bool host = file.path.starts_with("engine/") || file.path.starts_with("modules/");
-    if (!host || !is_cpp(file)) {
-      continue;
-    }
-    for (const std::string& included : includes_of(file)) {
-      for (const auto& [prefix, folders] : kLibraries) {
-        if (included.starts_with(prefix) && !folders.contains(folder_of(file.path))) {
-          complaints.push_back(file.path + " includes " + included);
-        }
-      }
-    }
-  }
-  expect_none(complaints);
-}
-
-TEST_CASE("Headers say #pragma once and what they are for", "[lint]") {
-  std::vector<std::string> complaints;
-  for (const File& file : all_files()) {
-    if (!file.path.ends_with(".h")) {
-      continue;
-    }
-    const auto lines = split(file.text, '\n');
-    if (lines[0] != "#pragma once" || lines.size() < 2 || !lines[1].starts_with("//")) {
-      complaints.push_back(file.path + ": begin with #pragma once and a line of purpose");
-    }
-  }
-  expect_none(complaints);
 }

@@ -74,6 +74,18 @@ std::vector<std::string> split(std::string_view text, char separator) {
   }
 }
 
+std::vector<std::string> includes_of(const File& file) {
+  std::vector<std::string> includes;
+  for (const std::string& line : split(file.text, '\n')) {
+    if (line.starts_with("#include \"")) {
+      includes.push_back(line.substr(10, line.rfind('"') - 10));
+    } else if (line.starts_with("#include <")) {
+      includes.push_back(line.substr(9));
+    }
+  }
+  return includes;
+}
+
 void expect_none(const std::vector<std::string>& complaints) {
   std::string all;
   for (const std::string& complaint : complaints) {

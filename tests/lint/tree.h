@@ -23,6 +23,8 @@ std::string folder_of(const std::string& path);
 /// True for what a name in C++ is made of.
 bool is_word(char c);
 std::vector<std::string> split(std::string_view text, char separator);
+/// Returns the included names: engine/base/error.h without its quotes, <string> with its brackets.
+std::vector<std::string> includes_of(const File& file);
 
 /// Fails the running test with one line per complaint, if there are any.
 void expect_none(const std::vector<std::string>& complaints);

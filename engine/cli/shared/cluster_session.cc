@@ -16,6 +16,7 @@
 #include "engine/cli/shared/session.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/cluster/follower.h"
+#include "engine/cluster/submission_record.h"
 #include "engine/cluster/submit.h"
 #include "engine/cluster/volumes.h"
 #include "engine/journal/events/event_line.h"

@@ -1,5 +1,5 @@
 #pragma once
-// The records with which a resume compares its Git checkout. engine/session/location writes them.
+// The records with which a resume compares its Git checkout. engine/resume/checkout writes them.
 
 #include "engine/journal/records/record.h"
 

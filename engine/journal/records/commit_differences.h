@@ -1,6 +1,6 @@
 #pragma once
 // Lets a cluster job list the commit of a local session; see
-// engine/session/location/earlier_files.h.
+// engine/resume/files/earlier_files.h.
 
 #include "engine/base/json.h"
 #include "engine/journal/records/record.h"

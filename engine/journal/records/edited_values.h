@@ -1,5 +1,5 @@
 #pragma once
-// The findings of engine/session/edits. They have the names of variables, but never their values.
+// The findings of engine/resume/code. They have the names of variables, but never their values.
 
 #include <string>
 #include <string_view>
