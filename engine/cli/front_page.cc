@@ -37,7 +37,7 @@ std::string unfinished_lines(const Context& context, const Project& project) {
   std::string lines;
   const RunFilter unfinished{.states = unfinished_states(), .limit = kShown};
   for (const RunRow& row : store->select_runs(unfinished)) {
-    lines += run_line(row, listed_driver(*store, row), context.clock.now(), "  ");
+    lines += run_line(*store, row, listed_driver(*store, row), context.clock.now(), "  ");
   }
   const std::size_t count = store->count_runs(unfinished);
   return lines + rest_line(count, context.state_option.line({"runs"}));

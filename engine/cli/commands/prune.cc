@@ -112,11 +112,11 @@ std::string prune_summary(const std::vector<PruneEntry>& entries, bool is_previe
   return text;
 }
 
-std::string prune_listing(const std::vector<PruneEntry>& entries, Timestamp now) {
+std::string prune_listing(Store& store, const std::vector<PruneEntry>& entries, Timestamp now) {
   std::string text;
   for (const PruneEntry& entry : entries) {
     if (entry.kept == nullptr) {
-      text += run_line(entry.row, 0, now, "");
+      text += run_line(store, entry.row, 0, now, "");
       text.insert(text.size() - 1, fmt::format("{}{}", entry.has_undo ? "  (has undo)" : "",
                                                entry.has_secrets ? "  (has secrets)" : ""));
     }
@@ -229,8 +229,10 @@ int prune(Context& context) {
   if (json) {
     context.out.write(json_line(prune_json(entries, outcome, is_dry_run)));
   } else {
-    context.out.write((is_dry_run ? prune_listing(entries, now) : "") +
-                      prune_summary(entries, is_dry_run) + compaction_text(outcome));
+    if (is_dry_run) {
+      context.out.write(prune_listing(*open_store(project, OpenMode::read_only), entries, now));
+    }
+    context.out.write(prune_summary(entries, is_dry_run) + compaction_text(outcome));
     if (project.shared && !is_dry_run && PruneTotals(entries).with_secrets > 0) {
       context.out.write(
           "Other checkouts keep their copies of the secrets until you run prune there.\n");

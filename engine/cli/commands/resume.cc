@@ -76,10 +76,11 @@ std::vector<RunRow> resumable(Store& store) {
       fmt::format("{} runs are unfinished; specify which run to resume", runs.size()), answers);
 }
 
-RunRow ask_which(Context& context, const std::vector<RunRow>& runs) {
+RunRow ask_which(Context& context, Store& store, const std::vector<RunRow>& runs) {
   std::string question = "Several runs are unfinished:\n";
   for (std::size_t i = 0; i < runs.size(); ++i) {
-    question += fmt::format("{:>3}  {}", i + 1, run_line(runs[i], 0, context.clock.now(), ""));
+    question +=
+        fmt::format("{:>3}  {}", i + 1, run_line(store, runs[i], 0, context.clock.now(), ""));
   }
   question += fmt::format("Resume which run? [1-{}]: ", runs.size());
   while (const std::optional<std::string> answer = ask_line(context, question)) {
@@ -127,7 +128,7 @@ RunRow run_to_resume(Context& context, const Project& project, Store& store,
   }
   const std::vector<RunRow> runs = resumable(store);
   if (runs.size() > 1) {
-    return can_ask(arguments) ? ask_which(context, runs) : (refuse_choice(runs), newest);
+    return can_ask(arguments) ? ask_which(context, store, runs) : (refuse_choice(runs), newest);
   }
   if (runs.empty() && store.shared() != nullptr) {
     if (const std::string commands = takeover_commands(store, context.state_option);

@@ -212,7 +212,7 @@ int runs(Context& context) {
   int described = 0;
   visit_wanted_runs(context, *store, project, [&](const RunEntry& listed) {
     has_runs = true;
-    std::string line = run_line(listed.row, listed.driver, context.clock.now(), "");
+    std::string line = run_line(*store, listed.row, listed.driver, context.clock.now(), "");
     if (is_unfinished(listed.row) && ++described <= kRunsWithParameters) {
       const std::string parameters = distinct_parameters(*store, listed.row.id);
       line.insert(line.size() - 1, parameters.empty() ? "" : "  " + parameters);

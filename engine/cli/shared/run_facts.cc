@@ -68,6 +68,19 @@ std::vector<SilentHost> silent_hosts(Store& store, const RunRow& row, const RunS
   return hosts;
 }
 
+std::string_view listed_state(Store& store, const RunRow& row, int driver) {
+  if (row.recipe == kScheduleRecipe) {
+    return "recorded";
+  }
+  if (driver == 0 && is_submitted(row)) {
+    return "submitted";
+  }
+  const RunPhase phase = row_phase(row, driver);
+  const std::optional<RunState> state =
+      phase == RunPhase::unknown ? read_intact_run_state(store, row.id) : std::nullopt;
+  return state ? phase_label(*state, false) : phase_name(phase);
+}
+
 }  // namespace
 
 void refuse_finished(const RunRow& row) {
@@ -114,12 +127,13 @@ std::string listed_failure(Store& store, const RunRow& row) {
   return state ? indirect_failure(*state) : std::string();
 }
 
-std::string run_line(const RunRow& row, int driver, Timestamp now, std::string_view indent) {
+std::string run_line(Store& store, const RunRow& row, int driver, Timestamp now,
+                     std::string_view indent) {
+  constexpr std::size_t kStateAndAge = 22;  // a long state uses the padding of the age
   const std::string file = std::filesystem::path(row.recipe).stem().string();
-  const std::string_view state =
-      driver == 0 && is_submitted(row) ? "submitted" : phase_name(row_phase(row, driver));
-  return fmt::format("{}{:<22} {:<11} {:>11}  {}{}{}{}\n", indent, row.id,
-                     row.recipe == kScheduleRecipe ? "recorded" : state, ago(row.updated, now),
+  const std::string_view state = listed_state(store, row, driver);
+  return fmt::format("{}{:<22} {} {:>{}}  {}{}{}{}\n", indent, row.id, state,
+                     ago(row.updated, now), kStateAndAge - state.size(),
                      row.name == file ? "" : row.name + "  ", row.recipe,
                      row.once_for.empty() ? "" : "  for " + one_line(row.once_for),
                      row.started_by.empty() ? "" : "  by " + one_line(row.started_by));

@@ -22,7 +22,8 @@ RunPhase row_phase(const RunRow& row, int driver);
 std::string listed_failure(Store& store, const RunRow& row);
 /// Returns a run as a line of a list, with a newline at its end: id, state, when it last moved,
 /// name, recipe and, in a shared store, who started it.
-std::string run_line(const RunRow& row, int driver, Timestamp now, std::string_view indent);
+std::string run_line(Store& store, const RunRow& row, int driver, Timestamp now,
+                     std::string_view indent);
 /// Returns what `status` shows besides events, but for `all_steps`. Fails as service_lines() does.
 RunFacts run_facts(Context& context, const Project& project, Store& store, const RunRow& row,
                    const RunState& state);
