@@ -7,7 +7,7 @@ runbook_library(runbook_step HOT
     replay/stored_trace.cc replay/trace_history.cc replay/rules/targets.cc replay/rules/trace.cc replay/rules/trace_file.cc
   COLD_SOURCES rotated_results.cc retry_rules.cc examination.cc advance_decisions.cc open_call_decisions.cc local_evidence.cc replay_only.cc waits.cc questions.cc answer_validity.cc
     dry_run.cc preview.cc loops/batches.cc loops/item_failures.cc loops/item_limit.cc replay/changed_field.cc replay/conflict_details.cc replay/replay_conflicts.cc
-    replay/applied_plan.cc replay/deployments.cc replay/temporary_path.cc replay/rules/earlier_calls.cc
+    replay/applied_plan.cc replay/file_conversion.cc replay/deployments.cc replay/temporary_path.cc replay/rules/earlier_calls.cc
     replay/rules/rules.cc masked_diff.cc
     probes.cc replay/command_consent.cc replay/finished_work.cc replay/recorded_deployments.cc replay/changed_inputs.cc
     expected_requests.cc replay/edited_code.cc replay/removed_items.cc replay/old_commits.cc replay/kept_reactions.cc

@@ -11,6 +11,7 @@
 #include "engine/journal/stops/failed_command.h"
 #include "engine/step/examination.h"
 #include "engine/step/replay/concurrent_writes.h"
+#include "engine/step/replay/file_conversion.h"
 #include "engine/step/replay/kept_reactions.h"
 #include "engine/step/replay/replayed_call.h"
 #include "engine/step/replay/rollback_watch.h"
@@ -53,7 +54,7 @@ std::vector<const replay::TracedCall*> predict_repeated_changes(const replay::Tr
                                                                 const replay::EarlierCalls& calls) {
   std::vector<const replay::TracedCall*> changes;
   for (const replay::TracedCall& call : trace.calls) {
-    if (!call.is_own() || calls.at(call.key).finished != &call) {
+    if (!call.is_own() || calls.at(call.key).finished != &call || is_conversion(call)) {
       continue;
     }
     const replay::EarlierCall& earlier = calls.at(call.key);

@@ -10,6 +10,7 @@
 #include "engine/step/replay/applied_plan.h"
 #include "engine/step/replay/changed_field.h"
 #include "engine/step/replay/conflict_details.h"
+#include "engine/step/replay/file_conversion.h"
 #include "engine/step/replay/overwritten_edits.h"
 #include "engine/step/replay/rollback_watch.h"
 #include "engine/step/replay/rules/targets.h"
@@ -136,6 +137,10 @@ std::optional<Json> ReplayedCall::replay_change() {
   if (call_.traits->is_temporary && !replay_.misread.empty()) {
     call_.key += kNewDirectory;
     return std::nullopt;
+  }
+  if (const TracedCall* same = find_unchanged_conversion(replay_, call_, earlier_)) {
+    // Without a kept result, the command writes the same content again.
+    return same->end.has_value ? std::make_optional<Json>(reuse(*same)) : std::nullopt;
   }
   const replay::EarlierCall* earlier = earlier_;
   if (earlier == nullptr || earlier->follower == nullptr) {

@@ -10,6 +10,7 @@
 #include "engine/step/replay/applied_plan.h"
 #include "engine/step/replay/changed_field.h"
 #include "engine/step/replay/deployments.h"
+#include "engine/step/replay/file_conversion.h"
 #include "engine/step/replay/overwritten_edits.h"
 #include "engine/step/replay/replayed_call.h"
 #include "engine/step/replay/rollback_watch.h"
@@ -103,6 +104,8 @@ void ReplayedCall::note_file_content() {
     WatchedTargets& targets = replay_.tracer.targets;
     targets.watch(call_.target);
     call_.end.target_stamp = targets.stamp_of(call_.target);
+  } else if (call_.type == CallClass::idempotent) {
+    call_.end.target_stamp = conversion_stamp(replay_, call_);
   }
   const std::string& input = call_.traits->reads_content ? call_.target : call_.source;
   if (replay_.has_earlier_calls() && !input.empty()) {

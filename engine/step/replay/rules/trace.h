@@ -24,7 +24,8 @@ struct CallEnd {
   bool has_value = false;               ///< false if only the digest could be kept
   Json value = Json::value_t::null;     ///< the result or error, with placeholders for secrets
   Json counters = Json::value_t::null;  ///< of a primitive written in Lua: see ReplayedCall
-  std::string target_stamp{};           ///< as a successful fs.write or fs.copy left its target
+  /// As a successful fs.write or fs.copy left its target, or of conversion_stamp().
+  std::string target_stamp{};
 };
 
 struct TracedCall {
