@@ -277,9 +277,7 @@ class Steering {
   }
 
   void refuse_acting(const StepState& step) const {
-    const bool examined =
-        !std::ranges::all_of(open_calls_under(state_, step.path), &CallState::forgotten);
-    if (driven_ && (examined || (step.state == State::running && !only_waits(step.kind)))) {
+    if (driven_ && is_step_acting(state_, step)) {
       throw Error(Code::step_acting,
                   fmt::format("{} is currently executing ({} since {})", step.path,
                               state_name(step.state), format_timestamp(step.started_time)));
@@ -364,6 +362,11 @@ class Steering {
 };
 
 }  // namespace
+
+bool is_step_acting(const RunState& state, const StepState& step) {
+  return !std::ranges::all_of(open_calls_under(state, step.path), &CallState::forgotten) ||
+         (step.state == State::running && !only_waits(step.kind));
+}
 
 SteeringResult steer(const RunState& state, const Instruction& instruction, Timestamp now,
                      bool driven, SecretVault& vault) {

@@ -22,6 +22,9 @@ struct SteeringResult {
   std::map<std::string, std::string> secrets;
 };
 
+/// Returns whether a session rejects a skip or mark of the step, because it may be acting.
+bool is_step_acting(const RunState& state, const StepState& step);
+
 /// Returns what the instruction does to a run in this state, and changes nothing but `vault`: that
 /// has the secrets which are known here, so that none gets into the events, and learns those of an
 /// answer. Throws Error if it cannot be done, which says what was found and what to type: there is

@@ -12,6 +12,7 @@
 #include "engine/base/path.h"
 #include "engine/journal/shown_step.h"
 #include "engine/operator/prompts.h"
+#include "engine/operator/steering.h"
 
 namespace runbook {
 namespace {
@@ -55,7 +56,11 @@ Task<void> StepConfirmation::before_attempt(std::string step, Kind kind, CancelP
   }
   const StepState* known = state_.find_step(step);
   Prompt shown = attempt_prompt(step, kind, known);
-  shown.step = step;
+  if (known != nullptr && is_step_acting(state_, *known)) {
+    std::erase_if(shown.choices, [](const Prompt::Choice& choice) {
+      return choice.key == static_cast<char>(PromptKey::skip);
+    });
+  }
   co_await confirm(std::move(shown), false, cancel);
 }
 

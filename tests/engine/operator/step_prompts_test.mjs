@@ -46,6 +46,18 @@ describe('prompts', { concurrency: 3 }, () => {
     assert.deepEqual(project.lines('effects'), ['one', 'two']);
   });
 
+  test('a step with an interrupted nested call cannot be skipped, so that is not offered', async (t) => {
+    const project = projectWith(t, `step('outer', function()
+      step('inner', { probe = function() return outcome.not_done() end }, function() process.sh 'if mkdir killed; then kill -9 $PPID; fi' end)
+    end)
+    step('last', function() end)`);
+    await project.exits(null, 'run', 'r.lua');
+    const run = step(project, 'resume');
+    assert.doesNotMatch(await run.answer(/next: outer /, 'y'), /s\[k\]ip/);
+    await run.answer(/next: outer\/inner[^]*s\[k\]ip/, '!');
+    await run.exits(0);
+  });
+
   test('after "only steps", calls no longer prompt, but steps do', async (t) => {
     const project = projectWith(t, `for _, name in ipairs { 'a', 'b' } do
       step(name, function() process.run { 'note', name .. 1 } process.run { 'note', name .. 2 } end) end`);
