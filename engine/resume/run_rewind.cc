@@ -30,27 +30,37 @@ class RewindCheckObserver final : public RunObserver {
   bool can_ask_;
 };
 
+std::vector<Answer> answers_for_open_call(const RunState& state, const std::string& run,
+                                          const CallState& call) {
+  if (!call.resource.empty()) {
+    return {{"determine the outcome first", {CommandLine{"resume", run}}}};
+  }
+  const std::string step = typed_step(state, call.step);
+  return {{"if the call has finished",
+           CommandLine{"mark", run, {{"--reason '...'"}}, step, {"call-done"}}},
+          {"if it did not take effect",
+           CommandLine{"mark", run, {{"--reason '...'"}}, step, {"not-done"}}}};
+}
+
 /// The outcome of a call must be known before the call may be repeated.
 void reject_open_call_in_rewind(const RunState& state, const Repetitions& calls,
                                 const std::string& run) {
   if (const CallState* call = call_blocking_rewind(calls)) {
-    const std::string step = typed_step(state, call->step);
     const std::string message = fmt::format(
         "the outcome of {} in {} (attempt {}) is unknown, and rewinding would repeat the call",
-        call->primitive, step, call->attempt);
-    if (!call->resource.empty()) {
-      throw answered_error(Code::outcome_unknown, message,
-                           {{"determine the outcome first", {CommandLine{"resume", run}}}});
-    }
-    throw answered_error(Code::outcome_unknown, message,
-                         {{"if the call has finished",
-                           CommandLine{"mark", run, {{"--reason '...'"}}, step, {"call-done"}}},
-                          {"if it did not take effect",
-                           CommandLine{"mark", run, {{"--reason '...'"}}, step, {"not-done"}}}});
+        call->primitive, typed_step(state, call->step), call->attempt);
+    throw answered_error(Code::outcome_unknown, message, answers_for_open_call(state, run, *call));
   }
 }
 
 }  // namespace
+
+std::vector<Answer> answers_before_rewind(const RunState& state, const std::string& run,
+                                          const std::string& to) {
+  const CallState* call =
+      call_blocking_rewind(repeated_by_rewind(state, to, forgotten_by_rewind(state, to)));
+  return call == nullptr ? std::vector<Answer>() : answers_for_open_call(state, run, *call);
+}
 
 event::RunRewound rewind_event(const RunState& state, const std::string& run, const std::string& to,
                                std::string reason) {

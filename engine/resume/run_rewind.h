@@ -5,11 +5,16 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/decision.h"
 #include "engine/base/error.h"
 #include "engine/journal/run_state.h"
 #include "engine/session/opened_run.h"
 
 namespace runbook {
+
+/// Returns the answers that decide an interrupted call which blocks a rewind; none if no call does.
+std::vector<Answer> answers_before_rewind(const RunState& state, const std::string& run,
+                                          const std::string& to);
 
 /// Returns the event that rewinds the run to the step `to`. Throws as require_permitted() does,
 /// and Error(step_not_found | record_protected | outcome_unknown).

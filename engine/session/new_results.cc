@@ -12,6 +12,7 @@
 #include "engine/base/path.h"
 #include "engine/journal/records/edited_values.h"
 #include "engine/journal/records/kinds.h"
+#include "engine/journal/repeated_work.h"
 #include "engine/journal/rewind.h"
 
 namespace runbook {
@@ -32,12 +33,14 @@ std::vector<std::string> done_before(const RunState& state, const StepState& aga
   return steps;
 }
 
-/// A run that is over is not rewound.
+/// A run that is over is not rewound, and neither is an interrupted call.
 CommandLine command_for(const RunState& state, const std::string& run, const std::string& step,
                         const std::vector<std::string>& behind, bool is_over) {
+  const Repetitions rewound = repeated_by_rewind(state, step, forgotten_by_rewind(state, step));
+  const bool reruns = is_over || call_blocking_rewind(rewound) != nullptr;
   CommandLine command =
-      is_over ? continuation(state, run) : CommandLine{"resume", run, {{"--from", step}}};
-  for (std::size_t i = 0; is_over && i < behind.size(); ++i) {
+      reruns ? continuation(state, run) : CommandLine{"resume", run, {{"--from", step}}};
+  for (std::size_t i = 0; reruns && i < behind.size(); ++i) {
     command.options.push_back({"--rerun", behind[i]});
   }
   return command_with_repeats(state, std::move(command));

@@ -57,6 +57,13 @@ PromptKey read_choice(Context& context, std::vector<Prompt::Choice> choices) {
   return key ? static_cast<PromptKey>(key->front()) : PromptKey::leave;
 }
 
+/// Of the answers without a key, a prompt shows those that apply a change after a manual step.
+bool is_shown_at_prompt(const CommandLine& command) {
+  return command.command == "mark" ||
+         (command.command == "resume" &&
+          (has_option(command.options, "--from") || !command.preparation.empty()));
+}
+
 PromptKey ask_for_key(Context& context, const Error& stop, const std::string& question) {
   context.err.write(stop_findings(stop, question_style(context), question));
   std::vector<Prompt::Choice> choices;
@@ -65,8 +72,7 @@ PromptKey ask_for_key(Context& context, const Error& stop, const std::string& qu
     if (answer.key) {
       choices.push_back(choice_of(*answer.key, answer.meaning));
       choices.back().is_yes = answer.key == PromptKey::resume;
-    } else if (command && command->command == "resume" &&
-               (command->needs_confirmation || !command->preparation.empty())) {
+    } else if (command && is_shown_at_prompt(*command)) {
       context.err.write(
           screen_paragraph(context, "Or leave, and run this command; " + answer.meaning + ":") +
           "  " + plain_text(context.state_option.line(*command)) + "\n");

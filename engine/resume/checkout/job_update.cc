@@ -14,6 +14,7 @@
 #include "engine/journal/submission.h"
 #include "engine/journal/undo_order.h"
 #include "engine/resume/checkout/old_commit.h"
+#include "engine/resume/run_rewind.h"
 #include "engine/session/context/git_state.h"
 #include "engine/session/discarded_steps.h"
 #include "engine/session/repeated_command.h"
@@ -56,17 +57,23 @@ WorkOfOldCommit work_of_old_commit(Store& store, const RunState& state, const Ru
 }
 
 /// A step cannot create its tag again while the tag exists, and only the operator deletes tags.
-Answer new_commit_answer(const RunState& state, const WorkOfOldCommit& work,
-                         const Invocation& invocation) {
+std::vector<Answer> new_commit_answers(const RunState& state, const WorkOfOldCommit& work,
+                                       const Invocation& invocation) {
   CommandLine command =
       repeated_command(invocation.without("--approve"), {{"--from", work.first->path}});
-  const std::string meaning = fmt::format("uses the new commit: runs again from \"{}\"",
-                                          shown_step(state, work.first->path));
-  if (work.tags.empty()) {
-    return {meaning, command, PromptKey::from};
+  std::string meaning = fmt::format("uses the new commit: runs again from \"{}\"",
+                                    shown_step(state, work.first->path));
+  std::vector<Answer> answers = answers_before_rewind(state, invocation.run, work.first->path);
+  const bool is_ready = answers.empty() && work.tags.empty();
+  if (!answers.empty()) {
+    meaning.insert(0, "after the interrupted call is decided, ");
   }
-  command.preparation = fmt::format("git tag -d {}", fmt::join(work.tags, " "));
-  return {meaning + "; first delete any pushed tag", command};
+  if (!work.tags.empty()) {
+    command.preparation = fmt::format("git tag -d {}", fmt::join(work.tags, " "));
+    meaning += "; first delete any pushed tag";
+  }
+  answers.push_back({meaning, command, is_ready ? std::optional(PromptKey::from) : std::nullopt});
+  return answers;
 }
 
 }  // namespace
@@ -87,10 +94,10 @@ ResumeFinding find_old_commit_of_job(const TypedResume& typed, Store& store,
   }
   const Invocation invocation = invocation_of(options, options.run).with(typed.placement);
   Decision decision{.findings = work.findings,
-                    .answers = {new_commit_answer(state, work, invocation),
-                                {"keeps the old commit, which the remaining steps may deploy",
-                                 repeated_command(invocation, work.reuse), PromptKey::reuse}},
+                    .answers = new_commit_answers(state, work, invocation),
                     .is_choice = true};
+  decision.answers.push_back({"keeps the old commit, which the remaining steps may deploy",
+                              repeated_command(invocation, work.reuse), PromptKey::reuse});
   return {.stop = advised_error(Code::run_outdated,
                                 fmt::format("HEAD has moved to {:.12}, but finished work names the "
                                             "old commit. Nothing was changed",

@@ -46,6 +46,14 @@ std::string repetition_text(const RunState& state, const std::string& acting,
   return text;
 }
 
+/// Lets the answer --same say that it ends the new step.
+void add_decision(Json& detail, const RunState& state, const CallState* call) {
+  const StepState* decided = call == nullptr ? nullptr : decision_instead_of_result(state, *call);
+  if (decided != nullptr) {
+    detail["decision"] = decision_text(*decided);
+  }
+}
+
 std::string entry_text(const RunState& state, const std::string& path) {
   const StepState* step = state.find_step(path);
   std::string remark;
@@ -114,7 +122,7 @@ class WorkQuestion {
     const Rename exact{acting_, equal->step};
     const Rename wide = likely_.widened(exact);
     if (!is_named(state_.said_same, acting_)) {
-      ask(wide, repetition_text(state_, acting_, *equal));
+      ask(wide, repetition_text(state_, acting_, *equal), equal);
     }
     const bool is_wide =
         is_named(state_.said_same, wide.to) || decided_ancestor(state_, exact.from) != nullptr;
@@ -122,7 +130,8 @@ class WorkQuestion {
   }
 
   /// `by_call` is the rename that `evidence`, an equal call, suggests.
-  [[noreturn]] void ask(const std::optional<Rename>& by_call, const std::string& evidence) const {
+  [[noreturn]] void ask(const std::optional<Rename>& by_call, const std::string& evidence,
+                        const CallState* equal = nullptr) const {
     std::vector<std::string> entries = roots();
     const std::string list = entries_text(state_, entries);
     entries.resize(std::min(entries.size(), kAnsweredEntries));
@@ -146,6 +155,7 @@ class WorkQuestion {
     if (by_call) {
       detail["step"] = by_call->to;
       detail["renamed_from"] = by_call->from;
+      add_decision(detail, state_, equal);
     }
     const std::filesystem::path root = state_.created.root;
     if (is_installed((root / find_named_file(root, state_.created.recipe)).lexically_normal())) {
@@ -341,6 +351,7 @@ Error moved_call_question(const RunState& state, const std::string& acting, cons
   Error question(Code::step_renamed, repetition_text(state, acting, call),
                  "the recipe was edited, and that step may no longer make the call",
                  Json{{"step", acting}, {"renamed_from", call.step}, {"moved_call", true}});
+  add_decision(question.detail, state, &call);
   question.effect = EffectDone::none;
   return question;
 }
