@@ -200,6 +200,9 @@ int cli_main(const std::vector<std::string>& arguments, const ModuleList& module
   StateOption state_option;
   try {
     exit = dispatch(arguments, clock, out, err, modules, state_option);
+  } catch (const QuestionSignal& received) {
+    std::raise(received.number);
+    exit = 128 + received.number;  // the first process of a container survives that
   } catch (const Error& error) {
     err.write(error_lines(error, state_option));
     exit = code_info(error.code).exit;

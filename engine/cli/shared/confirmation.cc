@@ -1,8 +1,8 @@
 #include "engine/cli/shared/confirmation.h"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
+#include <optional>
 #include <string_view>
 
 #include "engine/base/error.h"
@@ -12,13 +12,14 @@
 namespace runbook {
 
 bool ask_yes(Context& context, const std::string& question) {
+  const ReplyReader reply;  // first, or the mode would handle the signals
   TerminalMode mode(Typing::keys);
   mode.drop_typed();
   context.err.write(question + " [y/N]: ");
   constexpr std::string_view kNo = "nN\r\n\x04";
-  for (char key = 0; read(STDIN_FILENO, &key, 1) == 1;) {
+  while (const std::optional<char> key = reply.next()) {
     const bool is_yes = key == 'y' || key == 'Y';
-    if (is_yes || kNo.find(key) != std::string_view::npos) {
+    if (is_yes || kNo.find(*key) != std::string_view::npos) {
       mode.drop_typed();  // the rest of "yes"
       context.err.write(is_yes ? "y\n" : "n\n");
       return is_yes;

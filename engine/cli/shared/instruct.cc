@@ -78,11 +78,11 @@ class Sender {
       }
       const auto waited = with_.clock.steady() - begun;
       if (waited > with_.patience) {
+        withdraw_if_unread();
         refuse_silence();
       }
       if (waited > kLong && !std::exchange(noticed, true)) {
-        with_.notice(
-            fmt::format("Waiting for {}, which is executing run {}.", driver(), said_.run));
+        with_.notice(fmt::format("Waiting for {}, which {}.", driver(), activity()));
       }
       if (shared_ != nullptr) {
         pause = std::clamp(pause * 3 / 2, kShortestSharedPause, kLongestSharedPause);
@@ -181,12 +181,7 @@ class Sender {
     return text ? std::optional(read_reply(*text)) : std::nullopt;
   }
 
-  /// The driver is gone. REQUIRES: the lock.
-  InstructionResult take_over() {
-    has_taken_over_ = true;
-    if (std::optional<std::string> sentence = take_reply()) {
-      return {ForeignText{std::move(*sentence)}, false};
-    }
+  void remove_message() const {
     for (const InboxMessage& message : with_.store.list_messages(said_.run)) {
       if (message.payload == message_) {
         with_.store.remove_message(message.id);
@@ -194,6 +189,39 @@ class Sender {
     }
     std::error_code ignored;  // if it stays, it is removed as an old one
     fs::remove(typed_file_, ignored);
+  }
+
+  /// Only a session reads messages, and a command asks its questions before it starts one.
+  bool has_had_no_reader() const {
+    const RunState state = read_run_state(with_.store, said_.run);
+    return !state.session_open && state.last == head_;
+  }
+
+  std::string activity() const {
+    return has_had_no_reader()
+               ? fmt::format("has locked run {}, and may be asking a question", said_.run)
+               : "is executing run " + said_.run;
+  }
+
+  /// Otherwise any later session would carry out a request whose command has failed.
+  void withdraw_if_unread() const {
+    if (!has_had_no_reader()) {
+      return;
+    }
+    remove_message();
+    if (has_had_no_reader()) {  // a session records its start before it reads
+      throw Error(Code::run_locked, fmt::format("{} {}. Nothing was changed", driver(), activity()),
+                  "repeat this command when that question has been answered");
+    }
+  }
+
+  /// The driver is gone. REQUIRES: the lock.
+  InstructionResult take_over() {
+    has_taken_over_ = true;
+    if (std::optional<std::string> sentence = take_reply()) {
+      return {ForeignText{std::move(*sentence)}, false};
+    }
+    remove_message();
     if (std::optional<std::string> sentence = done_by_driver()) {
       return {std::move(*sentence), false};
     }

@@ -28,7 +28,7 @@ struct InstructionResult {
 };
 
 /// Returns what was done; it is durable then. Fails as steer() and the store do, and with
-/// Error(run_locked) if the driver does not reply in time: it may still do it.
+/// Error(run_locked) if the driver does not reply in time: a session may still do it.
 InstructionResult instruct(const InstructionContext& with, Instruction instruction);
 
 }  // namespace runbook

@@ -1,9 +1,12 @@
 #include "engine/cli/shared/terminal.h"
 
+#include <poll.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
+#include <atomic>
+#include <csignal>
 #include <cstdlib>
 #include <string_view>
 #include <utility>
@@ -15,6 +18,8 @@
 namespace runbook {
 
 namespace {
+
+std::atomic<int> signal_at_question = 0;
 
 std::string_view variable(const char* name) {
   const char* value = std::getenv(name);
@@ -71,20 +76,47 @@ bool can_ask(const Arguments& arguments) {
          !arguments.has("no-input");
 }
 
+ReplyReader::ReplyReader() {
+  for (const int number : {SIGINT, SIGTERM, SIGHUP}) {
+    struct sigaction action {};
+    if (::sigaction(number, nullptr, &action) == 0 && action.sa_handler == SIG_DFL) {
+      std::signal(number, [](int received) { signal_at_question = received; });
+      caught_.push_back(number);
+    }
+  }
+}
+
+ReplyReader::~ReplyReader() {
+  for (const int number : caught_) {
+    std::signal(number, SIG_DFL);
+  }
+}
+
+std::optional<char> ReplyReader::next() const {
+  constexpr int kPollMilliseconds = 100;  // a signal may arrive just before the wait
+  for (pollfd input{.fd = STDIN_FILENO, .events = POLLIN, .revents = 0};;) {
+    const bool is_ready = ::poll(&input, 1, kPollMilliseconds) > 0;
+    if (const int number = signal_at_question; std::ranges::count(caught_, number) > 0) {
+      throw QuestionSignal{number};
+    }
+    if (is_ready) {
+      char byte = 0;
+      return ::read(STDIN_FILENO, &byte, 1) == 1 ? std::optional(byte) : std::nullopt;
+    }
+  }
+}
+
 std::optional<std::string> ask_line(Context& context, const std::string& question) {
+  const ReplyReader reply;
   context.err.write(question);
   std::string line;
-  char c = 0;
-  for (;;) {
-    const ssize_t count = read(STDIN_FILENO, &c, 1);
-    if (count != 1) {
-      return std::nullopt;
-    }
-    if (c == '\n') {
+  while (const std::optional<char> byte = reply.next()) {
+    if (*byte == '\n') {
       return line;
     }
-    line.push_back(c);
+    line.push_back(*byte);
   }
+  return std::nullopt;
 }
 
 bool in_github() {

@@ -3,6 +3,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "engine/cli/shared/command.h"
 #include "engine/view/style.h"
@@ -12,6 +13,28 @@ namespace runbook {
 /// Returns whether a person can be asked: not in CI, not with --no-input, and not without a
 /// terminal.
 bool can_ask(const Arguments& arguments);
+
+/// A signal has arrived at a question. cli_main() raises it again after unwinding, which releases
+/// the run's lease in a shared store. It is not a std::exception, so that nothing reports it.
+struct QuestionSignal {
+  int number = 0;
+};
+
+/// Reads the reply to a question. Construct it before the question is printed.
+class ReplyReader {
+ public:
+  ReplyReader();
+  ~ReplyReader();
+  ReplyReader(const ReplyReader&) = delete;
+  ReplyReader& operator=(const ReplyReader&) = delete;
+
+  /// Returns nothing at the end of the input. Throws QuestionSignal.
+  std::optional<char> next() const;
+
+ private:
+  std::vector<int> caught_;  ///< the signals that would have ended the process at once
+};
+
 /// Prints the question on stderr as it is: it should end in a blank. Returns the line that is typed
 /// behind it, without its end; nothing at the end of the input. Ask can_ask() first.
 std::optional<std::string> ask_line(Context& context, const std::string& question);
