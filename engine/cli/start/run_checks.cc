@@ -32,7 +32,7 @@ void check_run_directory(Context& context, const Project& project, RunOptions& o
   });
 }
 
-void check_newer_run(Context& context, Store& store, const RunRow& row, RunOptions& options) {
+void check_newer_run(Context& context, Store& store, const RunRow& row, RunOptions options) {
   resolve_finding(context, options,
                   [&] { return find_newer_run(typed_resume(context), store, row, options); });
 }

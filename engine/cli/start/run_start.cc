@@ -322,8 +322,7 @@ void RunStart::check_still_current(const RunRow& row, const RunState& state,
           other_commit_error(typed_resume(context_), context_.modules, store_, state, options)) {
     throw Error(*error);
   }
-  RunOptions answered = options;  // the session does not check for later runs
-  check_newer_run(context_, store_, row, answered);
+  check_newer_run(context_, store_, row, options);
 }
 
 /// Returns the options of a session that goes on with this run. Throws Error(parameters_changed) if

@@ -197,12 +197,11 @@ void DirectoryChange::check_other_files() {
     prompt.lines = {plain_text(
         fmt::format("The run last ran in {}. This checkout has uncommitted files of its own: {}.",
                     origin_, file_list(others, ", ")))};
-    prompt.choices = {
-        choice_of(PromptKey::proceed,
-                  "the remaining steps may use them, under the approvals already given"),
-        choice_of(PromptKey::leave, "change nothing")};
+    const Error stop = other_files_error(options_, others);
+    prompt.add_answers(stop.decision->answers);
+    prompt.choices.push_back(choice_of(PromptKey::leave, "change nothing"));
     if (!is_key(ask_before_session(reporter_, std::move(prompt)), PromptKey::proceed)) {
-      throw other_files_error(options_, others);
+      throw Error(stop);
     }
   }
   const std::string warning = run_.parts.redactor.redact(other_files_warning(others));

@@ -65,19 +65,19 @@ std::string stash_command_text(const std::filesystem::path& top, const GitPaths&
 
 /// `stash` sets this checkout's changes aside. It is empty if the checkout lacks the run's changes.
 Error uncommitted_error(const RunOptions& options, const std::string& message,
-                        const std::string& stash) {
+                        const std::string& stash, std::optional<PromptKey> key = std::nullopt) {
   CommandLine resume = repeated_command(options, options.run);
   resume.preparation = stash;
   Answer remedy{"set your changes aside", {resume}};
   if (stash.empty()) {
     remedy.meaning = "resume there, or make the same changes here, then continue";
   }
-  return answered_error(
-      Code::run_outdated, message,
-      {remedy,
-       {"or run the remaining steps with the files here, under the approvals already given",
-        {repeated_command(options, options.run, {{"--accept-changes"}})}}},
-      Json{{"run", options.run}});
+  const Answer accept{
+      "run the remaining steps with the files here, under the approvals already given",
+      repeated_command(options, options.run, {{"--accept-changes"}}), key};
+  return advised_error(Code::run_outdated, message,
+                       {.answers = {remedy, accept}, .is_choice = true},
+                       Json{{"run", options.run}});
 }
 
 bool is_among_run_files(const std::string& name, const GitPaths& run_files) {
@@ -283,7 +283,7 @@ Error other_files_error(const RunOptions& options, const std::vector<std::string
   return uncommitted_error(options,
                            fmt::format("run {} was not resumed with this checkout's {}",
                                        options.run, plain_text(file_list(files, ", "))),
-                           stash_command_text(top, {}, kept, true));
+                           stash_command_text(top, {}, kept, true), PromptKey::proceed);
 }
 
 }  // namespace runbook
