@@ -17,7 +17,7 @@ test('"start again" uses a corrected parameter file, and keeps the other paramet
   project.write('p.yaml', 'version: v1');
   await project.exits(10, 'run', 'r.lua', '-P', 'p.yaml', '-p', 'site=live');
   project.write('p.yaml', 'version: v2');
-  const [, command] = /Start over.*\.\s+runbook cancel .*\s+runbook (.*)/.exec(await project.exits(12, 'resume', '-P', 'p.yaml'));
+  const [, command] = /runbook cancel .*\s+Then start over.*\s+runbook (.*)/.exec(await project.exits(12, 'resume', '-P', 'p.yaml'));
   await project.exits(0, 'cancel', '@last');
   await project.exits(0, ...command.split(' '), '--approve', 'release');
   assert.equal(project.read('live'), 'v2');

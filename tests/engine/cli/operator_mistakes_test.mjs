@@ -213,7 +213,7 @@ test('a run that has stopped its own target can continue to the step that starts
   await exits(project, 1, 'runbook run r.lua');
   await exits(project, 1, "runbook resume --may-change 'main server'"); // for that session only
   project.write('fixed', '');
-  const command = hinted(await exits(project, 1, 'runbook resume'), /removed this target: (.*)/);
+  const command = hinted(await exits(project, 1, 'runbook resume'), /removed this target:\s+(.*)/);
   assert.match(await exits(project, 0, command), /without checking the target "main server"/);
   assert.ok(project.exists('server'));
 });

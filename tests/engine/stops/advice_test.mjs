@@ -243,10 +243,10 @@ for (const [cause, content, message] of [
   });
 }
 
-test('a repeated failure between steps offers the latest read, and first if it was edited', async (t) => {
+test('a repeated failure between steps offers to repeat a read only if it was edited', async (t) => {
   const p = project(t, listUsers('echo a'));
   await p.exits(1, 'run', 'r.lua');
-  assert.deepEqual(next(await p.exits(1, 'resume')), ['cancel RUN', 'resume RUN', 'resume RUN --rerun list']);
+  assert.deepEqual(next(await p.exits(1, 'resume')), ['cancel RUN', 'resume RUN']);
   p.recipe(listUsers('echo a; echo b'));
   assert.equal(next(await p.exits(1, 'resume'))[0], 'resume RUN --from list');
   await p.exits(0, 'resume', '--from', 'list');
