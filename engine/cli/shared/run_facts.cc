@@ -132,10 +132,9 @@ std::string run_line(Store& store, const RunRow& row, int driver, Timestamp now,
   constexpr std::size_t kStateAndAge = 22;  // a long state uses the padding of the age
   const std::string file = std::filesystem::path(row.recipe).stem().string();
   const std::string_view state = listed_state(store, row, driver);
-  return fmt::format("{}{:<22} {} {:>{}}  {}{}{}{}\n", indent, row.id, state,
-                     ago(row.updated, now), kStateAndAge - state.size(),
-                     row.name == file ? "" : row.name + "  ", row.recipe,
-                     row.once_for.empty() ? "" : "  for " + one_line(row.once_for),
+  return fmt::format("{}{:<22} {} {:>{}}  {}{}{}{}\n", indent, row.id, state, ago(row.updated, now),
+                     kStateAndAge - state.size(), row.name == file ? "" : row.name + "  ",
+                     row.recipe, row.once_for.empty() ? "" : "  for " + one_line(row.once_for),
                      row.started_by.empty() ? "" : "  by " + one_line(row.started_by));
 }
 
