@@ -25,6 +25,9 @@ namespace {
 /// Says what the answer repeats and the gravest reasons why that is not harmless.
 RankedAnswer described_answer(const RunState& state, RankedAnswer answer) {
   const RepetitionRisks risks = repetition_risks(state, answer.options);
+  if (answer.name.empty()) {
+    answer.name = "--rerun";
+  }
   answer = with_repeated_work(state, std::move(answer));
   answer.repeated.insert(0, "applies the change, and ");
   for (std::size_t i = 0; i < std::min<std::size_t>(risks.reasons.size(), 2); ++i) {

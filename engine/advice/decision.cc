@@ -142,6 +142,7 @@ Decision decision_of(const RunState& state, const std::string& run, const OpenCo
     std::erase_if(ranked, [](const RankedAnswer& one) { return one.command == "cancel"; });
     add_answer_from_first_step(ranked, state, run);
   }
+  add_marks_of_blocking_call(ranked, state);
   const SuggestionContext context = kept_options(state, run);
   for (const RankedAnswer& one : ranked) {
     Answer answer = plain_answer(one);
@@ -200,11 +201,15 @@ void add_applying_answers(Decision& decision, const RunState& state, const RunSt
   }
   std::vector<Answer>& answers = decision.answers;
   auto position = std::next(answers.begin(), applying.front().repeats_calls ? 1 : 0);
-  for (const RankedAnswer& one : applying) {
+  RankedAnswers listed = applying;
+  add_marks_of_blocking_call(listed, state);
+  for (const RankedAnswer& one : listed) {
     CommandLine command = one.line();
     command.needs_confirmation = one.has("--from") && one.is_choice;
     Answer answer = plain_answer(one);
-    answer.command = complete(std::move(command), invocation, CommandUse::repeat);
+    if (one.command != "mark") {
+      answer.command = complete(std::move(command), invocation, CommandUse::repeat);
+    }
     answer.key = free_key(state, one, decision);
     if (one.rank == RankedAnswer::Rank::main || invocation.can_ask) {
       position = std::next(answers.insert(position, std::move(answer)));

@@ -63,11 +63,19 @@ RankedAnswers steps_for_cancelled(const RunState& state, const std::string& run,
   return steps;
 }
 
+/// Returns the effect of --same: `usual`, unless a skip or mark moves with the work.
+std::string effect_of_same(const Error& error, const char* usual) {
+  const std::string& decision = string_field(error.detail, "decision");
+  return decision.empty() ? usual
+                          : "the whole step counts as " + decision +
+                                ", so its other calls and nested steps never run";
+}
+
 RankedAnswers steps_for_moved_call(const Error& error, const std::string& run) {
   const std::string& step = string_field(error.detail, "step");
   RankedAnswer same{"resume", run,
                     "if the call was moved from \"" + string_field(error.detail, "renamed_from") +
-                        "\": does not repeat it"};
+                        "\": " + effect_of_same(error, "does not repeat it")};
   same.is_choice = true;
   return {
       same.with("--same", step),
@@ -85,7 +93,8 @@ RankedAnswers steps_for_missing_work(const Error& error, const std::string& run)
   }
   if (const std::string& step = string_field(error.detail, "step"); !step.empty()) {
     if (const std::string& old = string_field(error.detail, "renamed_from"); !old.empty()) {
-      same.meaning = "if \"" + step + "\" was \"" + old + "\": keeps its recorded work";
+      same.meaning = "if \"" + step + "\" was \"" + old +
+                     "\": " + effect_of_same(error, "keeps its recorded work");
       same.options.push_back({"--same", step});
     }
     other.meaning = "if it is new work: runs it";

@@ -89,28 +89,6 @@ bool needs_yes(const RunState& state, const RankedAnswer& step) {
   return step.has("--restart") && (step.repeats_calls || !open_requests(state).empty());
 }
 
-/// Puts the marks that decide an interrupted call before the first answer that needs one.
-void add_marks_of_blocking_call(RankedAnswers& steps, const RunState& state) {
-  const auto blocked = std::ranges::find_if(steps, &RankedAnswer::is_blocked);
-  const CallState* call = blocked == steps.end()
-                              ? nullptr
-                              : call_blocking_rewind(repeated_in_steps(
-                                    state, restarted_steps(state, blocked->options)));
-  if (call == nullptr || std::ranges::count(steps, call->step, &RankedAnswer::step) > 0) {
-    return;
-  }
-  const auto mark = [&](const char* verdict, const char* condition) {
-    RankedAnswer command =
-        mark_suggestion(blocked->run, call->step, verdict,
-                        std::string("marks the interrupted call, only if it ") + condition);
-    command.rank = blocked->rank;
-    command.is_choice = true;
-    return command;
-  };
-  const RankedAnswers marks{mark("call-done", "has finished"), mark("not-done", "had no effect")};
-  steps.insert(blocked, marks.begin(), marks.end());
-}
-
 /// The first command looks like a default, so `status` takes that place if no answer is harmless.
 RankedAnswers as_printed(const RunState& state, RankedAnswers steps, bool confirms) {
   if (steps.empty()) {
@@ -135,6 +113,25 @@ RankedAnswers as_printed(const RunState& state, RankedAnswers steps, bool confir
 }
 
 }  // namespace
+
+void add_marks_of_blocking_call(RankedAnswers& steps, const RunState& state) {
+  const auto blocked = std::ranges::find_if(steps, &RankedAnswer::is_blocked);
+  const CallState* call =
+      blocked == steps.end() ? nullptr : call_blocking_command(state, blocked->options);
+  if (call == nullptr || std::ranges::count(steps, call->step, &RankedAnswer::step) > 0) {
+    return;
+  }
+  const auto mark = [&](const char* verdict, const char* condition) {
+    RankedAnswer command =
+        mark_suggestion(blocked->run, call->step, verdict,
+                        std::string("marks the interrupted call, only if it ") + condition);
+    command.rank = blocked->rank;
+    command.is_choice = true;
+    return command;
+  };
+  const RankedAnswers marks{mark("call-done", "has finished"), mark("not-done", "had no effect")};
+  steps.insert(blocked, marks.begin(), marks.end());
+}
 
 RankedAnswer status_suggestion(const std::string& run) {
   return {.command = "status",

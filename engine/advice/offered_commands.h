@@ -8,6 +8,8 @@
 
 namespace runbook {
 
+/// Puts the marks that decide an interrupted call before the first answer that needs one.
+void add_marks_of_blocking_call(RankedAnswers& steps, const RunState& state);
 /// Returns the command that precedes the answers if none of them is harmless.
 RankedAnswer status_suggestion(const std::string& run);
 /// Returns the commands for JSON, hints and notifications: with the answers to a correction, with

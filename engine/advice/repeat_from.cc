@@ -12,6 +12,7 @@
 #include "engine/base/path.h"
 #include "engine/journal/permitted_commands.h"
 #include "engine/journal/records/edited_values.h"
+#include "engine/journal/repeated_work.h"
 #include "engine/journal/rewind.h"
 #include "engine/journal/shown_step.h"
 
@@ -50,7 +51,11 @@ std::optional<CommandLine> command_to_repeat_from(const RunState& state, const s
     return {};
   }
   const std::vector<std::string> paths = forgotten_by_rewind(state, step);
-  const std::string names = once_steps_text(state, repeated_by_rewind(state, step, paths));
+  const Repetitions repetitions = repeated_by_rewind(state, step, paths);
+  if (call_blocking_rewind(repetitions) != nullptr) {
+    return {};  // the run's own answers start with the marks of that call
+  }
+  const std::string names = once_steps_text(state, repetitions);
   CommandLine::Options options = has_succeeded
                                      ? rerun_options_from(state, step, paths)
                                      : with_confirmation({{"--from", typed_step(state, step)}});

@@ -1,6 +1,6 @@
 #pragma once
 // The checkout in which a run's steps last ran. A cluster job's archive takes the place of a
-// commit. engine/session/location/earlier_files.h fills it in.
+// commit. engine/resume/files/earlier_files.h fills it in.
 
 #include <memory>
 #include <set>
