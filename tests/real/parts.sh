@@ -66,7 +66,7 @@ prove_site_in_browser() { prove_site && node tests/docs/site_test.mjs build/site
 prove_browser() { node --test tests/engine/report/report_test.mjs; }
 prove_cluster_files() { offline node --test tests/engine/cluster/project_files_test.mjs tests/engine/cluster/corrected_parameters_test.mjs; }
 prove_schedules() { offline node --test tests/engine/cluster/schedules_test.mjs tests/engine/cluster/consent_test.mjs; }
-prove_submissions() { offline node --test tests/engine/cluster/submissions_test.mjs; }
+prove_submissions() { offline node --test tests/engine/cluster/submissions_test.mjs tests/engine/cluster/questions_test.mjs; }
 prove_continuations() { offline node --test tests/engine/cluster/continuation_test.mjs; }
 prove_ci_repairs() { node tests/crash/repairs/repairs_test.mjs sample; }
 prove_repairs() { node tests/crash/repairs/repairs_test.mjs whole; }
