@@ -216,7 +216,12 @@ void add_applying_answers(Decision& decision, const RunState& state, const RunSt
     }
   }
   if (!applying.front().is_recommended) {
-    answers.insert(answers.begin(), plain_answer(status_suggestion(invocation.run)));
+    // The journal lacks the rejected value, so `status` would suggest a resume with the old one.
+    RankedAnswer inspection = status_suggestion(invocation.run);
+    inspection.command = "show";
+    const CommandLine::Options& repeated = applying.front().options;
+    inspection.step = repeated.empty() ? "" : repeated.front().step;
+    answers.insert(answers.begin(), plain_answer(inspection));
   }
 }
 

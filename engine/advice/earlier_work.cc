@@ -18,6 +18,7 @@
 #include "engine/base/path.h"
 #include "engine/journal/locations/working_directories.h"
 #include "engine/journal/next_session.h"
+#include "engine/journal/records/input_records.h"
 #include "engine/journal/shown_step.h"
 #include "engine/journal/undo_order.h"
 
@@ -147,7 +148,14 @@ RankedAnswers starts_before_interrupted(const RunState& state, const std::string
     return starts;
   }
   constexpr std::size_t kMostStarts = 3;
+  const InputHistory history(state);
   for (const std::string& path : preceding_work(state, step, kMostStarts)) {
+    const auto has_acted = [&](const StepState& one) {
+      return is_under(one.path, path) && history.may_have_effect(one);
+    };
+    if (std::ranges::none_of(state.steps, has_acted)) {
+      continue;  // a step that only reads removes nothing
+    }
     const std::string meaning = fmt::format(
         "if \"{}\" removes the partial work, first mark the call not-done, and then start from "
         "that step",

@@ -17,5 +17,4 @@ inline constexpr CommandParameter kIfHeadParameter{
 /// Returns 0 without the option. Throws Error(usage).
 Sequence if_head_argument(const Arguments& arguments);
 
-
 }  // namespace runbook

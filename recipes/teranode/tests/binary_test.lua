@@ -50,7 +50,8 @@ test('under systemd each process is a unit, which stop disables and clean remove
   end
   its['process.sh'] = function(call)
     if call.script:find '/etc/systemd/system' then return { stdout = call.folder .. '/units' } end
-    return { stdout = require('process').sh({ call.script, env = call.env, cwd = call.cwd or call.folder, quiet = true }).stdout }
+    local script = { call.script, env = call.env, cwd = call.cwd or call.folder, quiet = true }
+    return { stdout = require('process').sh(script).stdout }
   end
   its['systemd.status'] = function(call)
     return { active = its.state().alive[call.name] or false }

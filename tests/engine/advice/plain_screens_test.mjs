@@ -32,6 +32,16 @@ test('a command that fails again can start from the step before it', async (t) =
   assert.deepEqual(project.lines('db'), ['row']);
 });
 
+test('a step that only reads is no starting point for an interrupted command', async (t) => {
+  const project = projectWith(t, `step('list', function() return require('fs').glob '*.lua' end)
+    step('load', function() require('process').run { 'sh', '-c', 'touch began; exec sleep 600' } end)`);
+  const running = project.start(runbook, 'run', 'r.lua');
+  while (!project.exists('began')) await delay(20);
+  running.child.kill('SIGKILL');
+  await running.ended;
+  assert.doesNotMatch(await project.exits(11, 'resume'), /--from list/);
+});
+
 test('an interrupted command can start from the step before it', async (t) => {
   const project = projectWith(t, restore('{ touch began; exec sleep 600; }'));
   const running = project.start(runbook, 'run', 'r.lua');

@@ -109,8 +109,7 @@ TEST_CASE("A failure on a terminal is a card, and Ctrl-C says what the next one 
   CHECK_THAT(stopped.shown(), ContainsSubstring("exit 130\necho"));
 }
 
-TEST_CASE("A resume on a terminal says what it keeps and what is next",
-          "[screen]") {
+TEST_CASE("A resume on a terminal says what it keeps and what is next", "[screen]") {
   const Folder folder;
   folder.write("r.lua",
                "local process = require 'process'\n"

@@ -68,7 +68,7 @@ test('the commands do not name the pipe of a process substitution', async (t) =>
 test('a repeated payment follows status and the answer that keeps it', async (t) => {
   const project = await failed(t, "step('pay', function() process.sh('echo ' .. p.tag) end)");
   const output = await project.exits(12, 'resume', '-p', 'tag=v2');
-  assert.match(output, /runbook status [^]*Mixes both values[^]*repeats "pay" \(not idempotent\)\.\n.*--from pay --yes\n[^]*a new run may repeat "pay"/);
+  assert.match(output, /runbook show \S+ pay\n[^]*Mixes both values[^]*repeats "pay" \(not idempotent\)\.\n.*--from pay --yes\n[^]*a new run may repeat "pay"/);
   await project.follow(0, commands(output).at(-1));
 });
 
