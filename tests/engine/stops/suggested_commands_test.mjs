@@ -20,7 +20,7 @@ test('every answer of a dry run is a dry run', async (t) => {
   const project = await failedRelease(t, 'tag');
   const { run } = await project.json('status');
   const output = await project.exits(12, 'resume', '-p', 'tag=v2', '--dry-run');
-  const commands = commandLines(output).flatMap(runbookCommands).filter(([name]) => name !== 'status');
+  const commands = commandLines(output).flatMap(runbookCommands).filter(([name]) => name !== 'show');
   assert.ok(commands.length >= 3, output);
   for (const words of commands) {
     assert.ok(words.includes('--dry-run'), output);
