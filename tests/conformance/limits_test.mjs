@@ -30,12 +30,16 @@ const CASES = {
   'data of one call while it is parsed': decode('json', `'[' .. ('"",'):rep(1e7) .. '1]'`),
   'Lua time without waiting': `recipe { limits = { lua_time = '100ms' } } ${inStep('while true do end')}`,
   'nesting of steps and groups': `local function again() step('a', again) end again()`,
-  'step name': `step(('a'):rep(201), function() end)`,
+  'step name, or key of a loop item': `step(('a'):rep(201), function() end)`,
   'step result': inStep(`return ('a'):rep(2^20 + 1)`),
   'nesting of a result or an argument': inStep('local t = {} for _ = 1, 1e5 do t = { t } end return t'),
   'file read by `fs`': (project) => {
     hugeFile(project, 'huge');
     return { recipe: inStep(`require('fs').read 'huge'`) };
+  },
+  'file passed to `attach`': (project) => {
+    hugeFile(project, 'huge');
+    return { recipe: inStep(`attach 'huge'`) };
   },
   'parameter file': (project) => {
     hugeFile(project, 'huge.json');

@@ -24,6 +24,7 @@
 #include "engine/cli/shared/if_head.h"
 #include "engine/cli/shared/state_folder.h"
 #include "engine/cli/shared/steering_command.h"
+#include "engine/cluster/launcher.h"
 #include "engine/cluster/submission_record.h"
 #include "engine/journal/fold.h"
 #include "engine/journal/load.h"
