@@ -16,6 +16,7 @@
 #include "engine/cli/shared/secret_names.h"
 #include "engine/cli/shared/session.h"
 #include "engine/cli/shared/steering_command.h"
+#include "engine/cli/shared/terminal.h"
 #include "engine/cli/start/answer_loop.h"
 #include "engine/cli/start/run_checks.h"
 #include "engine/io/loop.h"

@@ -6,6 +6,7 @@
 #include <memory>
 #include <utility>
 
+#include "engine/advice/next_commands.h"
 #include "engine/base/identity.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/base/text/shown_text.h"

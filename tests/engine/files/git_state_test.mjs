@@ -25,7 +25,7 @@ function type(ci, output, pattern) {
   assert.match(output, pattern);
   return ci.sh(`cd ${ci.directory}; runbook() { '${ci.program}' "$@"; }; ${pattern.exec(output)[1]}`);
 }
-const FIRST_ANSWER = /Next:.*?[.:] (git .*?) Or (run|continue) /;
+const FIRST_ANSWER = /Next:.*?[.:] (git .*?) (Run the remaining|Or run|Or continue|Continue) /;
 
 async function warnings(ci) {
   return (JSON.parse(await ci.here(0, 'status', '-o', 'json')).warnings ?? []).map(({ kind }) => kind);

@@ -12,7 +12,7 @@ local function verify() assert(fs.exists 'online', 'offline') end`;
 
 /** Returns the printed commands, without the `status` that precedes them if none is harmless. */
 export function advice(output) {
-  return printed(output).filter((line) => !line.startsWith('runbook status'));
+  return printed(output).filter((line) => !/^runbook (status|show) /.test(line));
 }
 
 /** Returns the printed command that applies a correction. */
