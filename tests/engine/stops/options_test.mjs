@@ -22,7 +22,7 @@ const STEP_OPTIONS = ['--rerun', '--reuse', '--repeat', '--new', '--from', '--to
 //   secret cancel is the `cancel` that accepts the new secret of a rejected session
 const RESUMES = ['repeat', 'other commit', 'answer', 'correct', 'continue'];
 const KEPT_BY = [
-  [[...RESUMES, 'other run', 'run', 'cancel', 'secret cancel', 'mark', 'skip', 'rewind', 'status'], '--state moved'],
+  [[...RESUMES, 'other run', 'run', 'cancel', 'secret cancel', 'mark', 'skip', 'rewind', 'status', 'show'], '--state moved'],
   [[...RESUMES, 'other run', 'run', 'cancel', 'secret cancel'], '-v'],
   [[...RESUMES, 'run'], '--until last', '--dry-run'],
   [['repeat', 'other commit', 'answer', 'correct'],
