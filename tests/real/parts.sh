@@ -282,7 +282,7 @@ prove_places() {
 resume_tests() {
   place=$1
   shift
-  for file in files/inputs/baseline session/moved_head session/parameter_sources cli/gate_values cli/harmless_edits cli/missing_work; do
+  for file in files/inputs/baseline resume/moved_head session/parameter_sources cli/gate_values cli/harmless_edits cli/missing_work; do
     set -- "$@" "tests/engine/${file}_test.mjs"
   done
   RUNBOOK_TEST_RESUME=$place "$@"
