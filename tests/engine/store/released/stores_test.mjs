@@ -24,6 +24,9 @@ function stableFields(value, released) {
   if (Array.isArray(value)) return value.map((item, index) => stableFields(item, released?.[index]));
   if (!(value instanceof Object && released instanceof Object)) return value;
   return Object.fromEntries(Object.keys(released).map((key) => {
+    if (key === 'on_resume' && value[key]?.notes) { // its notes are messages
+      return [key, stableFields({ ...value[key], notes: value[key].notes.map((note) => typeof note) }, released[key])];
+    }
     const varies = ['message', 'hint', 'next', 'text'].includes(key) || (key === 'ms' && released.state === 'waiting');
     if (!varies) return [key, stableFields(value[key], released[key])];
     return [key, released[key] === null ? key in value : typeof value[key]]; // a missing message may have been added
