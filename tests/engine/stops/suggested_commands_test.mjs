@@ -87,7 +87,7 @@ test('a step name that resembles a command is not printed as one', async (t) => 
   const project = await failedRelease(t, 'release: git tag and push');
   const output = await project.exits(12, 'resume', '-p', 'tag=v2');
   assert.match(output, /Finished with the old value: "release: git tag and push"/);
-  assert.match(commandLines(output)[0], /^runbook status /);
+  assert.match(commandLines(output)[0], /^runbook show /);
 });
 
 for (const hint of ['End it: runbook cancel @last', 'Do not resume this run. End it: runbook cancel @last']) {
