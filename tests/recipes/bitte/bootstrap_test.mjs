@@ -225,7 +225,9 @@ test('the makefile of a skeleton behind a login replaces the key pair, and the r
   await site.must('make secrets/nix-public-key-file', site.ours);
   assert.notEqual(readFileSync(key, 'utf8'), before);
 
-  run = session(site, 'resume', '@last', '--rerun', 'generate the nix cache key', '--until', 'plan network');
+  // The upload has used the original key, so the resume asks about it. The rerun restores that key.
+  const kept = ['--reuse', 'prebuild and upload the client systems'];
+  run = session(site, 'resume', '@last', '--rerun', 'generate the nix cache key', ...kept, '--until', 'plan network');
   await run.ended;
   assert.equal(readFileSync(key, 'utf8'), before, run.output);
   assert.doesNotMatch(run.output, / FAIL /);
