@@ -3,6 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdint>
+#include <set>
+#include <utility>
+#include <vector>
 
 #include "engine/base/command_text.h"
 #include "engine/base/identity.h"
@@ -113,6 +117,22 @@ bool is_for_other_url(Call& call, const ChainClient& client, const SignedTransac
     return true;
   }
   return !intent.handle.empty() && intent.handle != call.text_or("chain", "");
+}
+
+Task<bool> was_chain_recreated(Call& call, ChainClient& client, std::string resource) {
+  if (!parse_origin(client.shown_url()).is_loopback()) {
+    co_return false;
+  }
+  const std::vector<SignedNonce> rows = co_await call.signed_nonces(std::move(resource), 0);
+  std::set<std::uint64_t> paid;
+  for (const SignedNonce& row : rows) {
+    const Json intent = parse_json(row.intent, "a signed transaction");
+    if (row.state == SignedNonce::State::paid && intent.contains("alternatives") &&
+        string_field(intent, "node") == client.shown_url() && !paid.insert(row.nonce).second) {
+      co_return true;
+    }
+  }
+  co_return false;
 }
 
 Task<bool> is_on_other_chain(Call& call, ChainClient& client, std::string run, std::string host,

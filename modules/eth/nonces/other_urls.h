@@ -18,6 +18,10 @@ Task<void> bind_to_url(Call& call, ChainClient& client, TransactionIntent& inten
 /// it when the run is resumed with a different URL.
 bool is_for_other_url(Call& call, const ChainClient& client, const SignedTransactions& stored);
 
+/// Returns whether the store has two finished payments of one nonce for this local URL. They were
+/// made on different chains, so an earlier run's payment may not belong to the present one.
+Task<bool> was_chain_recreated(Call& call, ChainClient& client, std::string resource);
+
 /// Returns whether another run has signed the transaction for a node on another host that provably
 /// serves a different chain. Its nonce then means nothing here. A tunnel or a local node may serve
 /// the same chain on both hosts, so the host alone proves nothing.

@@ -194,6 +194,20 @@ test('a transfer on an earlier local chain does not stop top_up', async (t) => {
   assert.equal(resultOf(ended).sent, true);
 });
 
+test('a local chain that was created again does not get the payments of the earlier one', async (t) => {
+  const chain = await newChain(t);
+  const pay = (value) => `chain:transfer { to = '${BOB}', value = ${value} }`;
+  let snapshot = await chain.rpc('evm_snapshot');
+  await chain.run(`${pay(1)} and ${PAY}`);
+  for (let value = 2; value < 10; value++) { // the runs' random IDs order the payments of one nonce
+    await chain.rpc('evm_revert', snapshot);
+    snapshot = await chain.rpc('evm_snapshot');
+    await chain.run(`${pay(value)} and ${pay(100)}`);
+    assert.equal(Number(await chain.rpc('eth_getBalance', PAYEE, 'latest')), 0);
+    assert.equal(Number(await chain.rpc('eth_getTransactionCount', ALICE, 'latest')), 2);
+  }
+});
+
 test('a reused deployment raises the bound', async (t) => {
   const chain = await newChain(t);
   await chain.rpc('evm_mine');

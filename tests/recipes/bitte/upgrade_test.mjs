@@ -28,14 +28,21 @@ async function makeReleasedSite(t, terraform) {
   return site;
 }
 
+/// The run's stored recipe may call a removed function. The error then names the command to use.
+async function cancel(installation, options) {
+  const { exit, stderr } = await installation.runbook(['cancel', '@last'], options);
+  if (exit === 0) return;
+  assert.match(stderr, /runbook cancel \S+ --accept-changes/);
+  await installation.succeeds(['cancel', '@last', '--accept-changes'], options);
+}
+
 /// Upgrades the installation, and replaces the last run if it is unfinished.
 async function restart(installation, args, options) {
   installation.installCurrent();
-  const [{ state, open }] = await installation.succeeds(['status', '@last'], options);
+  const [{ state }] = await installation.succeeds(['status', '@last'], options);
   if (state === 'ok') return;
-  // --restart rejects a run that is waiting, or has a call whose outcome is unknown.
-  if (state === 'waiting' || open.length > 0) await installation.succeeds(['cancel', '@last'], options);
-  await installation.succeeds(['run', ...args, '--restart', '--yes'], options);
+  await cancel(installation, options);
+  await installation.succeeds(['run', ...args], options);
 }
 
 async function assertOneCluster(site) {
@@ -121,7 +128,7 @@ test("a repository that was not approved yet keeps the operator's edit, and is s
   site.write(file, edited);
 
   installation.installCurrent();
-  await installation.succeeds(['cancel', '@last'], where(site));
+  await cancel(installation, where(site));
   const { exit, events } = await installation.runbook(['run', ...args], where(site));
   const gates = events.filter((event) => event.type === 'gate.opened').map((event) => event.step);
   assert.deepEqual([exit, gates, site.read(file)], [10, ['approve the repository'], edited]);
