@@ -28,12 +28,12 @@ async function makeReleasedSite(t, terraform) {
   return site;
 }
 
-/// The run's stored recipe may call a removed function. The error then names the command to use.
+/// The run's stored recipe may call a removed function. A resume replaces it, and stops for the renamed steps.
 async function cancel(installation, options) {
-  const { exit, stderr } = await installation.runbook(['cancel', '@last'], options);
-  if (exit === 0) return;
-  assert.match(stderr, /runbook cancel \S+ --accept-changes/);
-  await installation.succeeds(['cancel', '@last', '--accept-changes'], options);
+  const resumed = await installation.runbook(['resume', '@last'], options);
+  if (resumed.exit === 0) return;
+  if (resumed.exit !== 10) assert.match(JSON.stringify(resumed), /RB1208/);
+  await installation.succeeds(['cancel', '@last'], options);
 }
 
 /// Upgrades the installation, and replaces the last run if it is unfinished.
