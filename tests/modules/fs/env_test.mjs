@@ -27,9 +27,9 @@ test('a kept value is a secret', async (t) => {
 });
 
 test('shell syntax is an error that names the line, but not the value', async (t) => {
-  for (const line of ['B=horse$A', 'B="horse', 'source horse']) {
+  for (const line of ['B=hunter$A', 'B="hunter', 'source hunter']) {
     const output = await reading(t, `A=1\n${line}\n`).exits(1, 'run', 'r.lua');
     assert.match(output, /RB0815[^]*\.env(:2:|: line 2)/);
-    assert.doesNotMatch(output, /horse/);
+    assert.doesNotMatch(output, /hunter/);
   }
 });
