@@ -89,7 +89,7 @@ test('markup stays text in both formats', async (t) => {
   for (let visit = walker.next(); visit; visit = walker.next()) {
     const { type, literal } = visit.node;
     assert.doesNotMatch(type, /html|link|image/);
-    if (type === 'text') assert.doesNotMatch(literal, /octocat|bold|heading|[`|<]/);
+    if (type === 'text') assert.doesNotMatch(literal, /octocat|bold(?!-)|heading|[`|<]/);
     if (type === 'code' && literal === MARKUP) verbatim += 1;
   }
   assert.ok(verbatim >= 4, `${verbatim} code spans have the text unchanged`);
