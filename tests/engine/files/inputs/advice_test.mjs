@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
+import { advice as printed } from '../../../support/advice.mjs';
 import { choiceWith, serve, status } from '../../web/server.mjs';
 import { advice, InputProject } from './project.mjs';
 
@@ -58,7 +59,7 @@ test('a rerun stops for the part of an unfinished item that has used the old res
 test('after a kill, the first printed command is not a mark', async (t) => {
   const project = new InputProject(t, "step('s', function() process.sh 'kill -9 $PPID; exec sleep 60' end)");
   await project.exits(null, 'run', 'r.lua');
-  const commands = advice(await project.exits(11, 'resume'));
+  const commands = printed(await project.exits(11, 'resume'));
   assert.match(commands.join('\n'), /^runbook (logs|show) .*\n.* call-done .*# only if.*\n.* not-done .*# only if.*$/);
   await project.follow(0, commands[0]);
   assert.match((await status(project)).next[0], /call-done/);

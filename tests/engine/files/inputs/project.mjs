@@ -10,7 +10,7 @@ const PRELUDE = `local fs, process = require 'fs', require 'process'
 local function change(script, input) process.sh { script, idempotent = true, stdin_file = input } end
 local function verify() assert(fs.exists 'online', 'offline') end`;
 
-/** Returns the printed commands, without the `status` that precedes them if none is harmless. */
+/** Returns the printed commands, without the `status` or `show` that precedes them if none is harmless. */
 export function advice(output) {
   return printed(output).filter((line) => !/^runbook (status|show) /.test(line));
 }
