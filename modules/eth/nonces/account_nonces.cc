@@ -146,11 +146,9 @@ Task<void> AccountNonces::read_kept(std::uint64_t from) {
     }
     if (!is_own && read.state == State::paid) {
       if (!is_this_chain) {
-        const bool has_older = co_await has_older_payment();
-        is_this_chain = has_older;
-        if (has_older) {
-          const bool is_recreated = co_await was_chain_recreated(call_, client_, resource_);
-          is_this_chain = !is_recreated;
+        is_this_chain = co_await has_older_payment();
+        if (*is_this_chain) {
+          is_this_chain = !co_await was_chain_recreated(call_, client_, resource_);
         }
       }
       if (!*is_this_chain) {
