@@ -84,12 +84,13 @@ test('markup stays text in both formats', async (t) => {
   assert.equal(fs.readFileSync(await download.path(), 'utf8'), 'content');
   assert.deepEqual(problems, []);
 
+  const { run } = JSON.parse(await exits(project, 0, 'status', '--output', 'json')); // its random words may include "bold"
   const walker = new Parser().parse(await exits(project, 0, 'report', '--format', 'markdown')).walker();
   let verbatim = 0;
   for (let visit = walker.next(); visit; visit = walker.next()) {
     const { type, literal } = visit.node;
     assert.doesNotMatch(type, /html|link|image/);
-    if (type === 'text') assert.doesNotMatch(literal, /octocat|bold(?!-)|heading|[`|<]/);
+    if (type === 'text') assert.doesNotMatch(literal.replaceAll(run, ''), /octocat|bold|heading|[`|<]/);
     if (type === 'code' && literal === MARKUP) verbatim += 1;
   }
   assert.ok(verbatim >= 4, `${verbatim} code spans have the text unchanged`);

@@ -29,20 +29,20 @@ async function makeReleasedSite(t, terraform) {
 }
 
 /// The run's stored recipe may call a removed function. A resume replaces it, and stops for the renamed steps.
-async function cancel(installation, options) {
+async function storeCurrentRecipe(installation, options) {
   const resumed = await installation.runbook(['resume', '@last'], options);
-  if (resumed.exit === 0) return;
-  if (resumed.exit !== 10) assert.match(JSON.stringify(resumed), /RB1208/);
-  await installation.succeeds(['cancel', '@last'], options);
+  if (![0, 10].includes(resumed.exit)) assert.match(JSON.stringify(resumed), /RB1208/);
 }
 
 /// Upgrades the installation, and replaces the last run if it is unfinished.
 async function restart(installation, args, options) {
   installation.installCurrent();
-  const [{ state }] = await installation.succeeds(['status', '@last'], options);
+  await storeCurrentRecipe(installation, options);
+  const [{ state, open }] = await installation.succeeds(['status', '@last'], options);
   if (state === 'ok') return;
-  await cancel(installation, options);
-  await installation.succeeds(['run', ...args], options);
+  // --restart rejects a run that is waiting, or has a call whose outcome is unknown. Each run of jobs has its own lock.
+  if (state === 'waiting' || open.length > 0 || args[0] === 'bitte/jobs') await installation.succeeds(['cancel', '@last'], options);
+  await installation.succeeds(['run', ...args, '--restart', '--yes'], options);
 }
 
 async function assertOneCluster(site) {
@@ -128,7 +128,8 @@ test("a repository that was not approved yet keeps the operator's edit, and is s
   site.write(file, edited);
 
   installation.installCurrent();
-  await cancel(installation, where(site));
+  await storeCurrentRecipe(installation, where(site));
+  await installation.succeeds(['cancel', '@last'], where(site));
   const { exit, events } = await installation.runbook(['run', ...args], where(site));
   const gates = events.filter((event) => event.type === 'gate.opened').map((event) => event.step);
   assert.deepEqual([exit, gates, site.read(file)], [10, ['approve the repository'], edited]);
