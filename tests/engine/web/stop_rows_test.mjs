@@ -30,20 +30,20 @@ function offers(choice, flag) {
   return choice.includes(flag) || choice.includes(`name="${flag.slice(2)}"`) || (flag === '--from' && choice.includes('value="rewind"'));
 }
 
+/** Only `run`, `undo`, `resume --rerun` or a `resume` that names no run reaches these. The resume form sends none of them. */
+const OF_OTHER_COMMANDS = ['ambiguous_root', 'failed_command', 'ignored_setting', 'later_run', 'mistyped_limit', 'other_clone', 'other_commit',
+  'other_run', 'read_of_store', 'removed_item', 'stopped_run'];
+
 describe('the resume form', { concurrency: 2 }, () => {
-  for (const row of sampled(stopTable().filter(({ stopsUnattended }) => stopsUnattended))) {
+  for (const row of sampled(stopTable().filter(({ kind, stopsUnattended }) => stopsUnattended && !OF_OTHER_COMMANDS.includes(kind)))) {
     test(row.kind, { skip: cases[row.kind].skip }, async (t) => {
       const project = new StopProject(t);
-      const args = await cases[row.kind].prepare(project, true);
-      const latest = String(args) === 'resume' && await project.json('status');
-      if (!latest || latest.state === 'ok') {
-        t.skip('a resume from the form does not reach this stop');
-        return;
-      }
+      const [command, run = (await project.json('status')).run, ...flags] = await cases[row.kind].prepare(project, true);
+      assert.deepEqual([command, flags], ['resume', []]);
       const restore = project.snapshot();
-      const output = await project.exits(row.exit, 'resume');
+      const output = await project.exits(row.exit, 'resume', run);
       restore();
-      const choices = await offeredChoices(project, latest.run);
+      const choices = await offeredChoices(project, run);
       const missing = printedFlags(output).filter((flag) => !choices.some((choice) => offers(choice, flag)));
       assert.deepEqual(missing, [], `${output}\n${choices.join('\n')}`);
     });
