@@ -29,7 +29,7 @@ RankedAnswer flag_answer(const std::string& run, const char* flag, const std::st
 }
 
 RankedAnswers start_over(const RunState& state, const std::string& run,
-                         const OpenConflict& conflict, std::string_view condition,
+                         const ReplayConflict& conflict, std::string_view condition,
                          bool applies_change) {
   const std::string& path = conflict.rewind_to.empty() ? conflict.step : conflict.rewind_to;
   if (restarted_steps(state, {{"--rerun", path}}).empty()) {
@@ -53,7 +53,7 @@ void keep_all_outdated_steps(const RunState& state, RankedAnswer& reuse) {
 
 /// The meaning of a --rerun lacks the work that it repeats, because it may be merged with others.
 RankedAnswers listed_answers(const RunState& state, const std::string& run,
-                             const OpenConflict& conflict) {
+                             const ReplayConflict& conflict) {
   const bool is_correction = asks_about_correction(state, conflict);
   RankedAnswers answers;
   for (const auto& [type, text] : conflict.row().answers) {
@@ -139,7 +139,7 @@ RankedAnswers with_rollbacks_answered(const RunState& state, const std::string& 
 }
 
 RankedAnswers completed(const RunState& state, const std::string& run, RankedAnswers answers,
-                        std::span<const OpenConflict> conflicts) {
+                        std::span<const ReplayConflict> conflicts) {
   const bool can_continue = std::ranges::any_of(
       answers, [](const RankedAnswer& one) { return one.has("--reuse") || one.has("--repeat"); });
   for (RankedAnswer& answer : answers) {
@@ -154,12 +154,12 @@ RankedAnswers completed(const RunState& state, const std::string& run, RankedAns
 
 /// Returns the loop if several of its items have this conflict, and none has another. One flag then
 /// also answers for the items that the session has not reached.
-std::string answered_path(const RunState& state, const OpenConflict& conflict,
-                          const std::vector<OpenConflict>& conflicts) {
+std::string answered_path(const RunState& state, const ReplayConflict& conflict,
+                          const std::vector<ReplayConflict>& conflicts) {
   const StepState* item = item_around(state, state.find_step(conflict.step));
   const std::string_view loop = item == nullptr ? "" : parent_path(item->path);
   std::size_t count = 0;
-  for (const OpenConflict& other : conflicts) {
+  for (const ReplayConflict& other : conflicts) {
     if (!loop.empty() && is_under(other.step, loop)) {
       if (other.kind != conflict.kind || other.can_reuse != conflict.can_reuse) {
         return conflict.step;
@@ -196,20 +196,20 @@ void add_narrow_rewind(RankedAnswers& answers, const RunState& state, const std:
 
 }  // namespace
 
-bool asks_about_correction(const RunState& state, const OpenConflict& conflict) {
+bool asks_about_correction(const RunState& state, const ReplayConflict& conflict) {
   const StepState* step = state.find_step(conflict.step);
   return step != nullptr && has_result(step->state) &&
          std::ranges::count(conflict.row().answers, Remedy::update_inputs, &StopRemedy::type) > 0;
 }
 
-bool asks_about_corrections(const RunState& state, const std::vector<OpenConflict>& conflicts) {
-  return !conflicts.empty() && std::ranges::all_of(conflicts, [&state](const OpenConflict& one) {
+bool asks_about_corrections(const RunState& state, const std::vector<ReplayConflict>& conflicts) {
+  return !conflicts.empty() && std::ranges::all_of(conflicts, [&state](const ReplayConflict& one) {
     return asks_about_correction(state, one);
   });
 }
 
 RankedAnswers conflict_answers(const RunState& state, const std::string& run,
-                               const OpenConflict& conflict) {
+                               const ReplayConflict& conflict) {
   return completed(state, run, listed_answers(state, run, conflict), {&conflict, 1});
 }
 
@@ -234,11 +234,11 @@ CommandLine::Options answer_options(const RunState& state, const RankedAnswer& a
   return {{"--from", answer.options.front().step}};
 }
 
-RankedAnswers answer_commands(const RunState& state, const std::vector<OpenConflict>& conflicts,
+RankedAnswers answer_commands(const RunState& state, const std::vector<ReplayConflict>& conflicts,
                               const RankedAnswer& resume, const RankedAnswer& rerun,
                               bool may_name_loops) {
   RankedAnswers merged;
-  for (OpenConflict conflict :
+  for (ReplayConflict conflict :
        std::span(conflicts).first(std::min(conflicts.size(), kShownConflicts))) {
     if (conflicts.size() > 1) {
       conflict.earlier = conflict.present = "";
@@ -252,7 +252,7 @@ RankedAnswers answer_commands(const RunState& state, const std::vector<OpenConfl
       merge_answer(merged, answer);
     }
   }
-  if (conflicts.front().kind == stop_name(StopKind::rollback)) {
+  if (conflicts.front().kind == StopKind::rollback) {
     add_narrow_rewind(merged, state, resume.run);
   }
   merged = completed(state, resume.run, std::move(merged), conflicts);
@@ -267,18 +267,17 @@ RankedAnswers answer_commands(const RunState& state, const std::vector<OpenConfl
 }
 
 // A rollback is decided before any attempt, so its answers come first.
-std::vector<OpenConflict> predicted_conflicts(const RunState& state) {
-  std::vector<OpenConflict> conflicts;
+std::vector<ReplayConflict> predicted_conflicts(const RunState& state) {
+  std::vector<ReplayConflict> conflicts;
   for (const Rollback& rollback : stopping_rollbacks(state)) {
     const bool rewinds =
         rollback.is_certain || rollback.needs_rewind || rollback.restart != rollback.question;
-    conflicts.push_back({.step = rollback.question,
-                         .kind = stop_name(StopKind::rollback),
-                         .text = {},
+    conflicts.push_back({.kind = StopKind::rollback,
+                         .step = rollback.question,
                          .can_reuse = !rollback.is_certain,
                          .rewind_to = rewinds ? rollback.restart : ""});
   }
-  if (std::ranges::count(conflicts, false, &OpenConflict::can_reuse) > 0) {
+  if (std::ranges::count(conflicts, false, &ReplayConflict::can_reuse) > 0) {
     return conflicts;  // no attempt follows
   }
   for (const StepState* step : next_session(state).unfinished) {
@@ -286,7 +285,7 @@ std::vector<OpenConflict> predicted_conflicts(const RunState& state) {
     if (const Json stop = detail.is_object() ? detail.value("next_stop", Json()) : Json();
         string_field(stop, "step") == step->path) {
       conflicts.push_back(
-          {.step = step->path, .kind = string_field(stop, "kind"), .text = {}, .can_reuse = true});
+          {.kind = stored_stop_kind(string_field(stop, "kind")), .step = step->path});
     }
   }
   return conflicts;
@@ -297,7 +296,7 @@ RankedAnswers with_stops_answered(const RunState& state, const std::string& run,
   if (undo_has_begun(state)) {
     return steps;
   }
-  const std::vector<OpenConflict> conflicts = predicted_conflicts(state);
+  const std::vector<ReplayConflict> conflicts = predicted_conflicts(state);
   const RankedAnswer resume = continuing(state, run);
   const auto is_plain = [&resume](const RankedAnswer& step) {
     return step.is_same_command(resume);
@@ -307,7 +306,7 @@ RankedAnswers with_stops_answered(const RunState& state, const std::string& run,
     // A flag for the loop would also answer for the items that have no prediction.
     const bool is_complete =
         std::ranges::all_of(next_session(state).unfinished, [&](const StepState* step) {
-          return std::ranges::count(conflicts, step->path, &OpenConflict::step) > 0;
+          return std::ranges::count(conflicts, step->path, &ReplayConflict::step) > 0;
         });
     const RankedAnswers answers = answer_commands(state, conflicts, resume, resume, is_complete);
     RankedAnswers others(std::next(plain), steps.end());

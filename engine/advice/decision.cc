@@ -133,7 +133,7 @@ Decision decision_of(const RunState& state, const DecisionFacts& facts) {
   return decision;
 }
 
-Decision decision_of(const RunState& state, const std::string& run, const OpenConflict& conflict,
+Decision decision_of(const RunState& state, const std::string& run, const ReplayConflict& conflict,
                      const CommandLine::Options& kept) {
   RankedAnswers ranked = with_change_applied_first(state, conflict_answers(state, run, conflict));
   Decision decision{.is_choice = must_choose(ranked)};
@@ -167,7 +167,7 @@ Decision decision_after_repair(const RunState& state, const std::string& run) {
   return reported_decision(steps_after_repair(state, run));
 }
 
-Decision decision_at_conflict(const RunState& state, const OpenConflict& conflict,
+Decision decision_at_conflict(const RunState& state, const ReplayConflict& conflict,
                               const CommandLine& resume,
                               const CommandLine::Options& rerun_options) {
   const RankedAnswer rerun = RankedAnswer{resume.command, resume.run}.with(rerun_options);
@@ -175,7 +175,7 @@ Decision decision_at_conflict(const RunState& state, const OpenConflict& conflic
       unattended_steps(state, answer_commands(state, {conflict}, ranked_command(resume), rerun)));
 }
 
-Decision decision_in_plan(const RunState& state, const OpenConflict& conflict,
+Decision decision_in_plan(const RunState& state, const ReplayConflict& conflict,
                           const Invocation& typed) {
   const RankedAnswer plan = ranked_command(repeated_command(typed));
   RankedAnswers ranked =

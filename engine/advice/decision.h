@@ -30,7 +30,7 @@ struct DecisionFacts {
   bool is_own = true;           ///< only its starter can replace a run
   bool shows_state = false;     ///< the page shows what `status` would, so that is no answer
   Obstacle obstacle = Obstacle::none;
-  std::vector<OpenConflict> conflicts{};    ///< with their values; if empty, those of the journal
+  std::vector<ReplayConflict> conflicts{};  ///< with their values; if empty, those of the journal
   std::optional<CommandLine> inspection{};  ///< shows what a call of unknown outcome has done
 };
 
@@ -38,17 +38,17 @@ struct DecisionFacts {
 Decision decision_of(const RunState& state, const DecisionFacts& facts);
 /// Returns the decision for one conflict. An answer has a key if one `resume` gives it. Its command
 /// also has `kept`: the options that the stopped session has not used.
-Decision decision_of(const RunState& state, const std::string& run, const OpenConflict& conflict,
+Decision decision_of(const RunState& state, const std::string& run, const ReplayConflict& conflict,
                      const CommandLine::Options& kept = {});
 /// Returns what follows an operator's mark, skip or rewind.
 Decision decision_after_repair(const RunState& state, const std::string& run);
 
 /// Returns the decision for the error of a session that stops at this conflict. The answers extend
 /// `resume`, or have `rerun_options` if they discard finished work.
-Decision decision_at_conflict(const RunState& state, const OpenConflict& conflict,
+Decision decision_at_conflict(const RunState& state, const ReplayConflict& conflict,
                               const CommandLine& resume, const CommandLine::Options& rerun_options);
 /// The same for a dry run, which has recorded none of its options.
-Decision decision_in_plan(const RunState& state, const OpenConflict& conflict,
+Decision decision_in_plan(const RunState& state, const ReplayConflict& conflict,
                           const Invocation& typed);
 /// Adds the answers that apply a changed value: those for the steps that `outdated` records, or
 /// --from if `from` names a step. REQUIRES: the first answer keeps the finished work.

@@ -191,7 +191,7 @@ RankedAnswers steps_for_stop(const RunState& state, const std::string& run, cons
 RankedAnswers steps_for_phase(const RunState& state, const std::string& run, RunPhase phase,
                               Timestamp now) {
   if (phase == RunPhase::unknown) {
-    const std::vector<OpenConflict> conflicts = unanswered_conflicts(state);
+    const std::vector<ReplayConflict> conflicts = unanswered_conflicts(state);
     return conflicts.empty() ? steps_for_unknown(state, run)
                              : steps_for_conflicts(state, run, conflicts);
   }
@@ -267,7 +267,7 @@ RankedAnswers next_steps(const RunState& state, const std::string& run, RunPhase
 }
 
 RankedAnswers steps_for_conflicts(const RunState& state, const std::string& run,
-                                  const std::vector<OpenConflict>& conflicts) {
+                                  const std::vector<ReplayConflict>& conflicts) {
   const Json detail = Error::from_json(state.error).detail;
   const RankedAnswer resume = continuing(state, run);
   return in_order(

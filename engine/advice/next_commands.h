@@ -24,7 +24,7 @@ RankedAnswers next_steps(const RunState& state, const std::string& run, RunPhase
                          Timestamp now);
 /// Returns the same for these open conflicts, whose values the meanings show if they are loaded.
 RankedAnswers steps_for_conflicts(const RunState& state, const std::string& run,
-                                  const std::vector<OpenConflict>& conflicts);
+                                  const std::vector<ReplayConflict>& conflicts);
 /// Returns what follows an operator's mark, skip or rewind.
 RankedAnswers steps_after_repair(const RunState& state, const std::string& run);
 /// Returns the command for the last line of plain output, if a plain resume would not help.

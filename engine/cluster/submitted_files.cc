@@ -50,7 +50,7 @@ std::vector<std::string> archived_uncommitted_files(const RunState& state,
                                                     const RunOptions& options,
                                                     const FileArchive& files) {
   std::vector<std::string> paths =
-      check_uncommitted_changes(state, options, recorded_files(state), false);
+      check_uncommitted_changes(state, options, recorded_files(state)).files;
   const std::filesystem::path top = git_work_tree(options.root);
   std::erase_if(paths, [&](const std::string& path) {
     return !files.contains(name_from_root(options.root, top, path)) &&
@@ -95,9 +95,13 @@ std::vector<Payload> record_files_again(const ClusterContext& context,
       is_update ? !request.checkout.is_null() && !is_recorded_directory(options, request.checkout)
                 : is_other_directory(options, state);
   std::vector<Payload> events;
-  if (const auto warning = check_run_commit(context.store, state, options,
-                                            is_elsewhere && !is_update, cluster.name)) {
-    events.emplace_back(*warning);
+  const CommitFinding commit =
+      check_run_commit(context.store, state, options, is_elsewhere && !is_update, cluster.name);
+  if (commit.stop) {
+    throw Error(*commit.stop);
+  }
+  if (commit.warning) {
+    events.emplace_back(*commit.warning);
   }
   read_recipe_file(options.root, options.recipe, context.modules);  // rejects a broken recipe
   const FileArchive files = select_files(context, cluster, options, request.paths);

@@ -42,7 +42,7 @@ void add_conflict_evidence(Prompt& prompt, const std::string& text, std::size_t 
   }
 }
 
-Prompt correction_prompt(const RunState& state, const OpenConflict& conflict,
+Prompt correction_prompt(const RunState& state, const ReplayConflict& conflict,
                          const Decision& decision) {
   constexpr std::size_t kDetailRows = 4;
   Prompt prompt;
@@ -59,7 +59,7 @@ Prompt correction_prompt(const RunState& state, const OpenConflict& conflict,
   return prompt;
 }
 
-Prompt conflict_prompt(const RunState& state, const OpenConflict& conflict,
+Prompt conflict_prompt(const RunState& state, const ReplayConflict& conflict,
                        const Decision& decision) {
   constexpr std::size_t kEvidenceRows = 12;
   Prompt prompt;
@@ -75,7 +75,7 @@ Prompt conflict_prompt(const RunState& state, const OpenConflict& conflict,
 }
 
 /// Asks one question, and adds the answer to `next`. Returns false if it is left open.
-Task<bool> ask_about_conflict(OperatorDialog& dialog, const OpenConflict& conflict,
+Task<bool> ask_about_conflict(OperatorDialog& dialog, const ReplayConflict& conflict,
                               RunOptions& next) {
   const RunState& state = dialog.parts.session.state();
   const OperatorDialog::Turn turn(dialog, conflict.step, dialog.parts.session.root.cancel);
@@ -114,7 +114,7 @@ Task<bool> ask_about_conflict(OperatorDialog& dialog, const OpenConflict& confli
 }  // namespace
 
 Task<std::optional<RunOptions>> decide_conflicts(OperatorDialog& dialog, const RunOptions& options,
-                                                 const std::vector<OpenConflict>& conflicts) {
+                                                 const std::vector<ReplayConflict>& conflicts) {
   const Session& session = dialog.parts.session;
   if (!dialog.reporter.observer.can_ask() || session.is_stopping()) {
     co_return std::nullopt;
@@ -122,7 +122,7 @@ Task<std::optional<RunOptions>> decide_conflicts(OperatorDialog& dialog, const R
   co_await dialog.parts.journal.durable();
   RunOptions next = options_after_question(options, session.state());
   bool has_answer = false;
-  for (const OpenConflict& conflict : conflicts) {
+  for (const ReplayConflict& conflict : conflicts) {
     const auto covers = [&conflict](const std::string& step) {
       return is_under(conflict.step, step);
     };

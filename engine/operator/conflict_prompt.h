@@ -13,6 +13,6 @@ namespace runbook {
 /// Returns the options of the session that continues with the answers; nullopt if none was given.
 /// REQUIRES: dialog.end_recipe() was called.
 Task<std::optional<RunOptions>> decide_conflicts(OperatorDialog& dialog, const RunOptions& options,
-                                                 const std::vector<OpenConflict>& conflicts);
+                                                 const std::vector<ReplayConflict>& conflicts);
 
 }  // namespace runbook

@@ -194,7 +194,7 @@ SettledCall settle_call(const RunState& state, const std::string& run, const Ste
                           .actor = std::move(word.actor)});
     return settled;
   }
-  if (std::ranges::count(unanswered_conflicts(state), step.path, &OpenConflict::step) > 0) {
+  if (std::ranges::count(unanswered_conflicts(state), step.path, &ReplayConflict::step) > 0) {
     refuse_settling(step, format_advice("the step has a replay conflict; to list the answers: {}",
                                         CommandLine{"status", run}));
   }

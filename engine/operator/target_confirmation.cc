@@ -3,43 +3,13 @@
 #include <fmt/format.h>
 
 #include <exception>
-#include <functional>
+#include <sstream>
 #include <utility>
-#include <variant>
 
 #include "engine/base/advice_text.h"
-#include "engine/session/allowed_changes.h"
-#include "engine/session/repeated_command.h"
+#include "engine/resume/changed_variables.h"
 
 namespace runbook {
-namespace {
-
-/// Returns the differences between the run's first session and its latest one.
-Task<std::vector<ContextDifference>> earlier_differences(EngineParts& parts) {
-  const RunState& state = parts.journal.state();
-  std::optional<event::SessionStarted> first;
-  std::function<void(Store&)> read = [&first, run = parts.run_id,
-                                      start = state.starts.front()](Store& store) {
-    store.read_events(run, start - 1, [&](StoredEvent& stored) {
-      if (stored.sequence == start) {
-        first = std::get<event::SessionStarted>(decode(std::move(stored)).payload);
-      }
-    });
-  };
-  co_await parts.journal.on_store(std::move(read));
-  const auto original = first ? recorded_context(*first, state.created) : std::nullopt;
-  const auto latest = recorded_context(state);
-  if (!original || !latest) {
-    co_return std::vector<ContextDifference>();
-  }
-  co_return context_differences(*original, *latest);
-}
-
-bool is_changed_variable(const ContextDifference& difference) {
-  return difference.kind == ContextDifference::Kind::variable && !difference.is_unknown;
-}
-
-}  // namespace
 
 TargetConfirmation::TargetConfirmation(OperatorDialog& dialog, lua::Globals& globals)
     : dialog_(dialog) {
@@ -54,54 +24,20 @@ TargetConfirmation::TargetConfirmation(OperatorDialog& dialog, lua::Globals& glo
   }
 }
 
-std::vector<ContextDifference> TargetConfirmation::changed_variables(
-    std::vector<ContextDifference> differences, const RunOptions& options) const {
-  const Session& session = dialog_.parts.session;
-  std::erase_if(differences, [&](const ContextDifference& difference) {
-    return !is_changed_variable(difference) ||
-           changes_allowed(session.state(), options).contains(difference.name);
-  });
-  if (session.state().steps.empty() || session.state().starts.empty() ||
-      session.dry_run != nullptr) {
-    return {};
-  }
-  return differences;
-}
-
 Task<void> TargetConfirmation::confirm_variables(std::vector<ContextDifference> differences,
                                                  const RunOptions& options) {
-  const Session& session = dialog_.parts.session;
-  differences = changed_variables(std::move(differences), options);
-  if (differences.empty()) {
+  const ResumeFinding finding =
+      co_await check_variables(dialog_.parts, options, std::move(differences));
+  if (!finding.stop) {
     co_return;
   }
-  // The previous session may be the one that had the wrong value.
-  const std::vector<ContextDifference> earlier = co_await earlier_differences(dialog_.parts);
-  std::vector<std::string> changes;
-  RunOptions accepting = options;
   std::vector<std::string> lines;
-  for (const ContextDifference& difference : differences) {
-    accepting.may_change.push_back(difference.name);
-    changes.push_back(sentence_text(difference.sentence()));
-    for (const ContextDifference& first : earlier) {
-      if (is_changed_variable(first) && first.name == difference.name) {
-        lines.push_back(fmt::format("When the run started, {} was {}.", first.name, first.before));
-        changes.back() += fmt::format(" (when the run started: {})", first.before);
-      }
-    }
+  std::istringstream question(finding.question);
+  for (std::string line; std::getline(question, line);) {
+    lines.push_back(line);
   }
-  const bool has_finished_step =
-      std::ranges::count(session.state().steps, State::ok, &StepState::state) > 0;
-  const Error refusal = answered_error(
-      Code::target_unconfirmed, fmt::format("{}", fmt::join(changes, "; ")),
-      {{fmt::format(
-           "set the value {}, then repeat the command",
-           has_finished_step ? "that the finished steps used" : "with which the run started")},
-       {"to continue with the new value", {repeated_command(accepting, dialog_.parts.run_id)}}});
-  lines.emplace_back(
-      "The rest of the run may act on a different system than its earlier steps. Continue?");
-  const SessionStop stop(RunPhase::interrupted, refusal);
-  co_await ask(session.root, stop, lines);
+  const SessionStop stop(RunPhase::interrupted, *finding.stop);
+  co_await ask(dialog_.parts.session.root, stop, lines);
 }
 
 Task<void> TargetConfirmation::report(const Scope& scope, lua::IgnoredSetting setting) {

@@ -20,13 +20,9 @@ class TargetConfirmation {
   TargetConfirmation(const TargetConfirmation&) = delete;
   TargetConfirmation& operator=(const TargetConfirmation&) = delete;
 
-  /// Asks or stops if a variable that selects a system has changed. Call it before the
-  /// session is recorded, so that the session after a refusal is compared with the same values.
+  /// Asks or stops if check_variables() finds a change.
   Task<void> confirm_variables(std::vector<ContextDifference> differences,
                                const RunOptions& options);
-  /// Returns the differences about which confirm_variables() would ask.
-  std::vector<ContextDifference> changed_variables(std::vector<ContextDifference> differences,
-                                                   const RunOptions& options) const;
 
  private:
   Task<void> report(const Scope& scope, lua::IgnoredSetting setting);

@@ -16,6 +16,7 @@
 #include "engine/operator/undoing.h"
 #include "engine/resume/checkout/context_capture.h"
 #include "engine/resume/checkout/directory_change.h"
+#include "engine/resume/first_checks.h"
 #include "engine/resume/targets.h"
 #include "engine/session/conflict_report.h"
 #include "engine/session/endings.h"
@@ -161,10 +162,11 @@ void note_directory_change(const RunContext& context, const RunOptions& options,
         "job's files and environment instead."));
   }
   DirectoryChange change(context, options, run, shared);
-  for (const auto check : {&DirectoryChange::check_commit, &DirectoryChange::check_sources,
-                           &DirectoryChange::check_files}) {
+  for (const auto check :
+       {&DirectoryChange::check_commit, &DirectoryChange::check_sources,
+        &DirectoryChange::check_uncommitted_files, &DirectoryChange::check_files}) {
     try {
-      (change.*check)();
+      admit((change.*check)(), context.reporter);
     } catch (const Error& error) {
       plan.notes.push_back(Notice::note(fmt::format("{} would stop with {}: {}",
                                                     plan.is_undo ? "An undo" : "A resume",

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "engine/base/json.h"
+#include "engine/journal/stops/conflict.h"
 #include "engine/recipe/parameters.h"
-#include "engine/step/replay/rules/conflict.h"
 
 namespace runbook {
 

@@ -201,7 +201,7 @@ ReportError step_error_entry(const ReportSource& source, const StepState& step) 
   ReportError entry = error_entry(source, parsed_or_null(step.value), step.path);
   entry.step = step.index + 1;
   entry.state = report_step_state(source, step);
-  for (const OpenConflict& conflict : unanswered_conflicts(source.state)) {
+  for (const ReplayConflict& conflict : unanswered_conflicts(source.state)) {
     if (conflict.step == step.path) {
       entry.message = source.text.block(conflict.text);
       entry.hint = "to fix the recipe, " + std::string(conflict.row().prevention);

@@ -8,13 +8,15 @@
 #include "engine/base/advice.h"
 #include "engine/base/clock.h"
 #include "engine/base/error.h"
+#include "engine/journal/notices/notice.h"
 
 namespace runbook {
 
-struct ResumeFinding {
-  std::string note{};           ///< a line for the operator, whether or not the command stops
-  std::optional<Error> stop{};  ///< a terminal may choose one of its answers that have a key
-  std::string question{};       ///< precedes those answers
+struct [[nodiscard]] ResumeFinding {
+  std::string note{};               ///< a line for the operator, whether or not the command stops
+  std::optional<Notice> warning{};  ///< likewise, for the view of a session
+  std::optional<Error> stop{};      ///< a terminal may choose one of its answers that have a key
+  std::string question{};           ///< precedes those answers
 };
 
 /// What the checks need to know about the command, besides its RunOptions.

@@ -15,6 +15,7 @@
 #include "engine/journal/shown_step.h"
 #include "engine/resume/checked_run.h"
 #include "engine/resume/checkout/directory_change.h"
+#include "engine/resume/first_checks.h"
 #include "engine/session/admission.h"
 
 namespace runbook {
@@ -94,8 +95,8 @@ std::unique_ptr<RunLock> rewind_before_session(const RunContext& context, RunOpt
                             reporter,      context.hooks, context.writer};
   CheckedRun run(checking, options, std::move(opened));
   DirectoryChange change(checking, options, run, store.shared());
-  change.check_commit();
-  change.check_sources();
+  admit(change.check_commit(), reporter);
+  admit(change.check_sources(), reporter);
   run.take_inputs(context.reporter);
   const RunState& state = run.parts.journal.state();
   const event::RunRewound rewound = rewind_event(state, options.run, options.from);

@@ -4,6 +4,7 @@
 
 #include "engine/operator/cancelling.h"
 #include "engine/operator/undoing.h"
+#include "engine/resume/changed_variables.h"
 #include "engine/runner/running_session.h"
 #include "engine/session/endings.h"
 #include "engine/session/session_record.h"
@@ -18,7 +19,7 @@ Task<void> RunningSession::cancel_run() {
   const std::optional<Error> last_error = last_recipe_error(state);
   // Only a replay shows whether there is a handler, and a rejected cancel must begin no session.
   const bool replays_first =
-      options_.accept_changes || !targets_->changed_variables(differences_, options_).empty();
+      options_.accept_changes || !changed_variables(parts_.session, options_, differences_).empty();
   if (replays_first) {
     co_await wait_for_dead_commands();
     co_await replay_for_cancel(*run_, options_, last_error);

@@ -124,7 +124,7 @@ void inherit_until(const RunState& state, RunOptions& options, RunReporter& repo
 
 bool is_correction_stop(const RunReport& report) {
   return report.error &&
-         std::ranges::any_of(conflicts_in_error(*report.error), [](const OpenConflict& one) {
+         std::ranges::any_of(conflicts_in_error(*report.error), [](const ReplayConflict& one) {
            return one.row().kind == StopKind::changed_input ||
                   one.row().kind == StopKind::changed_command_input;
          });
@@ -215,7 +215,7 @@ SessionResult run_session(const RunContext& context, RunOptions options, Previou
     run = opened.id;
     if (is_first) {
       require_head(context.store, run, options.seen);
-      check_lost_events(context, options, run);
+      admit(check_lost_events(context.store, options, run), context.reporter);
       context.reporter.observer.begun(run);
     }
     for (const std::string& warning : fetch_run_directory(context.store, options, run)) {

@@ -316,7 +316,7 @@ Task<void> RunningSession::decide() {
   if (result_.has_begun && report.phase == RunPhase::unknown) {
     parts_.session.inputs.pause();
   }
-  const std::vector<OpenConflict> conflicts =
+  const std::vector<ReplayConflict> conflicts =
       complete_conflict_report(parts_, options_, result_.report);
   if (result_.has_begun) {
     save_conflict_details(parts_, context_.reporter, conflicts);

@@ -60,6 +60,7 @@ void add_typed_options(RunOptions& options, const CommandLine::Options& typed) {
       const OptionAdder adder{typed_value(option)};
       std::visit([&](auto member) { adder.add(options.*member); }, row->member);
       options.is_from_prompt = options.is_from_prompt || row->flag == "--from";
+      options.is_reuse_from_prompt = options.is_reuse_from_prompt || row->flag == "--reuse";
     }
   }
 }

@@ -46,38 +46,32 @@ std::vector<std::string> unused_answers(std::vector<std::string> names, const Ru
   return names;
 }
 
-OpenConflict with_private_fields(const Redactor& redactor, const ReplayConflict& conflict) {
-  const auto masked = [&](const std::string& text) { return valid_text(redactor.redact(text)); };
-  return {.step = conflict.step,
-          .kind = stop_name(conflict.kind),
-          .text = conflict.text,
-          .can_reuse = conflict.can_reuse,
-          .prefers_repeat = conflict.prefers_repeat,
-          .rewind_to = conflict.rewind_to,
-          .details = masked(conflict.details),
-          .headline = masked(conflict.headline),
-          .earlier = masked(conflict.earlier),
-          .present = masked(conflict.present)};
+ReplayConflict masked_conflict(const Redactor& redactor, ReplayConflict conflict) {
+  for (std::string* text :
+       {&conflict.details, &conflict.headline, &conflict.earlier, &conflict.present}) {
+    *text = valid_text(redactor.redact(*text));
+  }
+  return conflict;
 }
 
 }  // namespace
 
-std::vector<OpenConflict> complete_conflict_report(const EngineParts& parts,
-                                                   const RunOptions& options, RunReport& report) {
+std::vector<ReplayConflict> complete_conflict_report(const EngineParts& parts,
+                                                     const RunOptions& options, RunReport& report) {
   if (report.phase != RunPhase::unknown || !report.error) {
     return {};
   }
   Error& error = *report.error;
-  std::vector<OpenConflict> conflicts = conflicts_in_error(error);
+  std::vector<ReplayConflict> conflicts = conflicts_in_error(error);
   if (conflicts.empty()) {
     return conflicts;
   }
-  const OpenConflict first = conflicts.front();  // without values, because the hint is recorded
+  const ReplayConflict first = conflicts.front();  // without values, because the hint is recorded
   for (const ReplayConflict& open : parts.session.open_conflicts) {
     if (open.step == error.path) {
-      conflicts.front() = with_private_fields(parts.redactor, open);
+      conflicts.front() = masked_conflict(parts.redactor, open);
     } else {
-      conflicts.push_back(with_private_fields(parts.redactor, open));
+      conflicts.push_back(masked_conflict(parts.redactor, open));
       Json other = conflict_fields_json(open);
       other["step"] = open.step;
       other["text"] = open.text;
@@ -111,7 +105,7 @@ std::vector<OpenConflict> complete_conflict_report(const EngineParts& parts,
 }
 
 void save_conflict_details(EngineParts& parts, RunReporter& reporter,
-                           const std::vector<OpenConflict>& conflicts) {
+                           const std::vector<ReplayConflict>& conflicts) {
   const std::filesystem::path file = parts.run_folder / kConflictDetailsFile;
   std::error_code failure;
   std::filesystem::remove(file, failure);
@@ -128,7 +122,7 @@ void save_conflict_details(EngineParts& parts, RunReporter& reporter,
     write_file_atomically(file, dump_json(conflict_details_json(conflicts)), 0600);
   } catch (const Error& error) {
     reporter.notice(error.message);
-    for (const OpenConflict& conflict : conflicts) {
+    for (const ReplayConflict& conflict : conflicts) {
       reporter.report(
           {.kind = "unsaved_conflict",
            .text = fmt::format("conflict in step \"{}\"", conflict.step),

@@ -164,6 +164,7 @@ EngineParts::EngineParts(const RunContext& context, const RunOptions& options, c
     session.settings.open_questions = unanswered_conflicts(journal.state());
   }
   if (!options.reuse.empty()) {
+    session.settings.is_reuse_from_question = options.is_reuse_from_prompt || options.is_attended;
     session.settings.predicted_questions = predicted_conflicts(journal.state());
   }
   if (!options.retry_failed) {

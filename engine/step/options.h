@@ -10,8 +10,8 @@
 #include "engine/base/error.h"
 #include "engine/io/task.h"
 #include "engine/journal/next_action.h"
+#include "engine/journal/stops/conflict.h"
 #include "engine/step/effect.h"
-#include "engine/step/replay/rules/conflict.h"
 
 namespace runbook {
 

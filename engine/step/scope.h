@@ -12,7 +12,7 @@
 
 #include "engine/io/cancel.h"
 #include "engine/journal/requested_paths.h"
-#include "engine/step/replay/rules/conflict.h"
+#include "engine/journal/stops/conflict.h"
 #include "engine/store/store.h"
 
 namespace runbook {

@@ -24,13 +24,13 @@
 #include "engine/journal/next_action.h"
 #include "engine/journal/notices/notice.h"
 #include "engine/journal/progress.h"
+#include "engine/journal/stops/conflict.h"
 #include "engine/journal/stops/open_conflicts.h"
 #include "engine/step/expected_requests.h"
 #include "engine/step/first_action.h"
 #include "engine/step/loops/item_names.h"
 #include "engine/step/options.h"
 #include "engine/step/relocated_calls.h"
-#include "engine/step/replay/rules/conflict.h"
 #include "engine/step/scope.h"
 #include "engine/step/step_log.h"
 #include "engine/step/unwind.h"
@@ -57,13 +57,15 @@ struct SessionSettings {
   std::filesystem::path run_folder;  ///< step logs lie in it; empty: none are written (tests)
   /// The run's directory, also in a dry run; empty: calls are not traced (tests).
   std::filesystem::path trace_folder{};
-  std::filesystem::path root{};                ///< of the project
-  std::vector<std::string> reuse{};            ///< the steps named by --reuse
-  std::vector<std::string> repeat{};           ///< the steps named by --repeat
-  bool has_terminal = false;                   ///< a person can be asked
-  std::vector<OpenConflict> open_questions{};  ///< the conflicts that stopped the previous session
-  std::vector<OpenConflict> predicted_questions{};  ///< those that `reuse` may answer in advance
-  std::uint32_t consented_sessions = UINT32_MAX;    ///< as in RunOptions
+  std::filesystem::path root{};       ///< of the project
+  std::vector<std::string> reuse{};   ///< the steps named by --reuse
+  std::vector<std::string> repeat{};  ///< the steps named by --repeat
+  bool has_terminal = false;          ///< a person can be asked
+  std::vector<ReplayConflict>
+      open_questions{};  ///< the conflicts that stopped the previous session
+  std::vector<ReplayConflict> predicted_questions{};  ///< those that `reuse` may answer in advance
+  bool is_reuse_from_question = false;                ///< a key or a form has chosen `reuse`
+  std::uint32_t consented_sessions = UINT32_MAX;      ///< as in RunOptions
   bool has_mocks = false;
   std::string once_for{};  ///< for a lock function, which runs before the run is recorded
 };

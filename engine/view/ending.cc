@@ -137,7 +137,7 @@ std::string EndingPrinter::card(const Event& event, const RunState& state,
                         output_.state_option,
                         output_.can_ask,
                         is_for_scripts};
-  if (std::vector<OpenConflict> conflicts = conflicts_in_error(Error::from_json(ended.error));
+  if (std::vector<ReplayConflict> conflicts = conflicts_in_error(Error::from_json(ended.error));
       ended.state == RunPhase::unknown && !conflicts.empty()) {
     if (output_.add_details) {
       output_.add_details(run_, conflicts);

@@ -202,9 +202,9 @@ OrderedJson status_json(const RunState& state, const RunFacts& facts) {
   if (const Json changes = git_changes_json(state); !changes.empty()) {
     json["git_changes"] = OrderedJson(changes);
   }
-  for (const OpenConflict& conflict : unanswered_conflicts(state)) {
+  for (const ReplayConflict& conflict : unanswered_conflicts(state)) {
     json["conflicts"].push_back({{"step", conflict.step},
-                                 {"kind", conflict.kind},
+                                 {"kind", stop_name(conflict.kind)},
                                  {"text", conflict.text},
                                  {"can_reuse", conflict.can_reuse}});
   }

@@ -231,7 +231,7 @@ Decision status_decision(const RunState& state, const RunFacts& facts, bool conf
 
 bool is_in_conflict(const RunState& state, const StepState& step) {
   return (step.state == State::interrupted || step.state == State::unknown) &&
-         std::ranges::count(unanswered_conflicts(state), step.path, &OpenConflict::step) > 0;
+         std::ranges::count(unanswered_conflicts(state), step.path, &ReplayConflict::step) > 0;
 }
 
 std::string_view phase_label(const RunState& state, bool driven) {

@@ -34,7 +34,7 @@ struct ViewOutput {
   Clock* clock = nullptr;         ///< for lines that are no event; null: they have no time
   bool can_ask = false;           ///< somebody sits at the terminal
   /// Adds the details to the conflicts of a run. If empty, none are shown.
-  std::function<void(const std::string& run, std::vector<OpenConflict>&)> add_details = {};
+  std::function<void(const std::string& run, std::vector<ReplayConflict>&)> add_details = {};
   std::string web_url = {};  ///< of the web UI; empty if none is configured
   bool is_verbose = false;   ///< show every line of the commands' output
   bool is_ci = false;

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "engine/step/replay/rules/conflict.h"
+#include "engine/journal/stops/conflict.h"
 #include "modules/kubectl/job_status.h"
 #include "modules/kubectl/selection.h"
 #include "modules/kubectl/workload.h"

@@ -15,8 +15,8 @@
 
 #include "engine/base/id.h"
 #include "engine/base/numbers/hash.h"
+#include "engine/journal/stops/conflict.h"
 #include "engine/module/planned_objects.h"
-#include "engine/step/replay/rules/conflict.h"
 #include "modules/declaration.h"
 #include "modules/kubectl/describe.h"
 #include "modules/kubectl/job_manifest.h"

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "engine/step/replay/rules/conflict.h"
+#include "engine/journal/stops/conflict.h"
 #include "modules/declaration.h"
 #include "modules/nomad/batch_rerun.h"
 #include "modules/nomad/change.h"

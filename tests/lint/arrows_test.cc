@@ -174,7 +174,7 @@ bool may_module_include(const std::string& module, const std::string& included) 
                                      "engine/store/shared_store.h",
                                      "engine/step/masked_diff.h",
                                      "modules/diff_option.h",
-                                     "engine/step/replay/rules/conflict.h",
+                                     "engine/journal/stops/conflict.h",
                                      "engine/step/replay/rules/deployment_log.h"};
   return kDeclaring.contains(included) || included.starts_with("engine/base/") ||
          included.starts_with("engine/io/") || included.starts_with("engine/module/") ||

@@ -271,7 +271,7 @@ RunReport report_session(Context& context, const Project& project, Notifier& not
   options.expected_steps =
       expected_steps_finder(options.project(), options.recipe, context.modules);
   enable_outline(options, context.modules);
-  const auto add_details = [&](const std::string& run, std::vector<OpenConflict>& conflicts) {
+  const auto add_details = [&](const std::string& run, std::vector<ReplayConflict>& conflicts) {
     load_conflict_details(conflicts, run_folder(project, run),
                           placement.is_remote() ? store.shared() : nullptr);
   };

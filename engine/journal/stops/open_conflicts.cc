@@ -20,8 +20,8 @@ bool is_rollback_asked(const RunState& state, const std::string& step) {
 
 }  // namespace
 
-std::vector<OpenConflict> conflicts_in_error(const Error& error) {
-  std::vector<OpenConflict> conflicts;
+std::vector<ReplayConflict> conflicts_in_error(const Error& error) {
+  std::vector<ReplayConflict> conflicts;
   const bool is_question =
       error.code == Code::replay_conflict || error.code == Code::outcome_unknown;
   if (!is_question || !error.detail.contains("conflict")) {
@@ -30,8 +30,8 @@ std::vector<OpenConflict> conflicts_in_error(const Error& error) {
   const auto add = [&conflicts](const std::string& step, const std::string& text,
                                 const Json& detail) {
     conflicts.push_back(
-        {.step = step,
-         .kind = string_field(detail, "conflict"),
+        {.kind = stored_stop_kind(string_field(detail, "conflict")),
+         .step = step,
          .text = text,
          .can_reuse = !detail.contains("can_reuse") || detail.at("can_reuse") == true,
          .prefers_repeat = detail.contains("prefers_repeat"),
@@ -44,12 +44,12 @@ std::vector<OpenConflict> conflicts_in_error(const Error& error) {
   return conflicts;
 }
 
-std::vector<OpenConflict> unanswered_conflicts(const RunState& state) {
+std::vector<ReplayConflict> unanswered_conflicts(const RunState& state) {
   if (state.phase != RunPhase::unknown || state.session_open) {
     return {};
   }
-  std::vector<OpenConflict> conflicts = conflicts_in_error(Error::from_json(state.error));
-  std::erase_if(conflicts, [&state](const OpenConflict& conflict) {
+  std::vector<ReplayConflict> conflicts = conflicts_in_error(Error::from_json(state.error));
+  std::erase_if(conflicts, [&state](const ReplayConflict& conflict) {
     const StepState* step = state.find_step(conflict.step);
     if (conflict.row().is_about_finished_work) {
       return step == nullptr || step->state == State::pending || state.cancel.has_value();
@@ -65,14 +65,14 @@ std::vector<OpenConflict> unanswered_conflicts(const RunState& state) {
 }
 
 std::string conflict_label(const RunState& state) {
-  const std::vector<OpenConflict> conflicts = unanswered_conflicts(state);
+  const std::vector<ReplayConflict> conflicts = unanswered_conflicts(state);
   if (conflicts.empty()) {
     return {};
   }
   return conflicts.front().row().is_about_finished_work ? "outdated work" : "a replay conflict";
 }
 
-void load_conflict_details(std::vector<OpenConflict>& conflicts,
+void load_conflict_details(std::vector<ReplayConflict>& conflicts,
                            const std::filesystem::path& run_directory, SharedStore* source) {
   if (conflicts.empty()) {
     return;
@@ -86,7 +86,7 @@ void load_conflict_details(std::vector<OpenConflict>& conflicts,
       throw Error(Code::file_not_found, kConflictDetailsFile);
     }
     const Json details = parse_json(*text, kConflictDetailsFile);
-    for (OpenConflict& conflict : conflicts) {
+    for (ReplayConflict& conflict : conflicts) {
       conflict.details = string_field(details, conflict.step.c_str());
       if (details.contains("") && details.at("").contains(conflict.step)) {
         const Json& fields = details.at("").at(conflict.step);
@@ -102,9 +102,9 @@ void load_conflict_details(std::vector<OpenConflict>& conflicts,
   }
 }
 
-Json conflict_details_json(const std::vector<OpenConflict>& conflicts) {
+Json conflict_details_json(const std::vector<ReplayConflict>& conflicts) {
   Json details = Json::object();
-  for (const OpenConflict& conflict : conflicts) {
+  for (const ReplayConflict& conflict : conflicts) {
     details[conflict.step] = conflict.details;
     details[""][conflict.step] = {{"headline", conflict.headline},
                                   {"earlier", conflict.earlier},

@@ -8,23 +8,11 @@
 
 #include "engine/base/error.h"
 #include "engine/journal/run_state.h"
-#include "engine/journal/stops/stop_table.h"
+#include "engine/journal/stops/conflict.h"
 
 namespace runbook {
 
 class SharedStore;
-
-struct OpenConflict {
-  std::string step, kind, text;  ///< as in ReplayConflict, with the stored name of the kind
-  bool can_reuse = false;
-  bool prefers_repeat = false;
-  std::string rewind_to{};
-  /// Never in the journal; see load_conflict_details().
-  std::string details{}, headline{}, earlier{}, present{};
-
-  const StopRow& row() const { return stop_row(stored_stop_kind(kind)); }
-  const std::string& shown_text() const { return headline.empty() ? text : headline; }
-};
 
 /// An error report shows this many conflicts, and its commands answer only those.
 inline constexpr std::size_t kShownConflicts = 5;
@@ -32,16 +20,16 @@ inline constexpr std::size_t kShownConflicts = 5;
 inline constexpr const char* kConflictDetailsFile = "until_end/conflicts.json";
 
 /// Returns the conflicts that the error of a stopped session lists; none for any other error.
-std::vector<OpenConflict> conflicts_in_error(const Error& error);
+std::vector<ReplayConflict> conflicts_in_error(const Error& error);
 /// Returns the conflicts of the last session whose steps still need an answer.
-std::vector<OpenConflict> unanswered_conflicts(const RunState& state);
+std::vector<ReplayConflict> unanswered_conflicts(const RunState& state);
 /// Returns "outdated work" or "a replay conflict" for those conflicts; nothing if there are none.
 std::string conflict_label(const RunState& state);
 /// Adds the details, or the reason why they cannot be read. Reads them from `source`, unless it
 /// is null.
-void load_conflict_details(std::vector<OpenConflict>& conflicts,
+void load_conflict_details(std::vector<ReplayConflict>& conflicts,
                            const std::filesystem::path& run_directory, SharedStore* source);
 /// Returns the details by step. The other private fields are under the empty key, also by step.
-Json conflict_details_json(const std::vector<OpenConflict>& conflicts);
+Json conflict_details_json(const std::vector<ReplayConflict>& conflicts);
 
 }  // namespace runbook

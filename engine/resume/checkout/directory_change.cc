@@ -90,7 +90,6 @@ DirectoryChange::DirectoryChange(const RunContext& context, const RunOptions& op
                                  PreparedRun& run, SharedStore* shared)
     : files(options, run),
       store_(context.store),
-      reporter_(context.reporter),
       options_(options),
       run_(run),
       state_(run.parts.journal.state()) {
@@ -108,9 +107,13 @@ DirectoryChange::DirectoryChange(const RunContext& context, const RunOptions& op
   }
 }
 
-void DirectoryChange::check_commit() {
+ResumeFinding DirectoryChange::check_commit() {
   if (state_.sessions > 0 && options_.submission == 0) {
-    commit_warning_ = check_run_commit(store_, state_, options_, has_moved_);
+    const CommitFinding commit = check_run_commit(store_, state_, options_, has_moved_);
+    if (commit.stop) {
+      return {.stop = commit.stop};
+    }
+    commit_warning_ = commit.warning;
   }
   old_commit_ = find_old_commit(store_, state_, options_);
   if (old_commit_ && options_.dry_run != nullptr) {
@@ -123,6 +126,7 @@ void DirectoryChange::check_commit() {
   if (!old_git_uses_.empty() && options_.dry_run != nullptr) {
     add_commit_warning(kCommitAfterGit, old_git_uses_.front());
   }
+  return {};
 }
 
 void DirectoryChange::add_commit_warning(const std::string& kind, const OldCommit& old) {
@@ -137,10 +141,10 @@ void DirectoryChange::add_commit_warning(const std::string& kind, const OldCommi
   warnings.push_back(Notice::warning(kind, std::move(text)));
 }
 
-void DirectoryChange::check_sources() {
+ResumeFinding DirectoryChange::check_sources() {
   const bool has_loaded = records::kSource.exists(state_, state_.created.recipe);
   if (!has_moved_ || !sources_ || (!has_loaded && !has_started_a_step(state_))) {
-    return;
+    return {};
   }
   std::vector<std::string> names;
   std::vector<std::string> lines;
@@ -152,15 +156,15 @@ void DirectoryChange::check_sources() {
     lines.push_back(fmt::format("{} {}", name, difference));
   }
   if (names.empty()) {
-    return;
+    return {};
   }
   if (options_.accept_changes) {
     notices.push_back(
         Notice::note(fmt::format("accepting a recipe that differs from the one in {}: {}", origin_,
                                  file_list(lines, "; "))));
-    return;
+    return {};
   }
-  throw answered_error(
+  const Error stop = answered_error(
       Code::sources_differ,
       fmt::format("run {} last ran in {}, and its recipe is different in this working "
                   "directory:\n  {}",
@@ -170,43 +174,41 @@ void DirectoryChange::check_sources() {
        {"or run this version, under the approvals already given",
         {repeated_command(options_, run_.opened.id, {{"--accept-changes"}})}}},
       Json{{"sources", names}, {"origin", origin_}});
+  return {.stop = stop};
 }
 
-void DirectoryChange::check_files() {
-  if (has_moved_ && options_.purpose == Purpose::run && options_.submission == 0 &&
-      !options_.accept_changes && !options_.accept_files) {
-    check_other_files();
+ResumeFinding DirectoryChange::check_uncommitted_files() {
+  if (!has_moved_ || options_.purpose != Purpose::run || options_.submission != 0 ||
+      options_.accept_changes || options_.accept_files) {
+    return {};
   }
-  files.check(notices, warnings);
+  const UncommittedFinding found = check_uncommitted_changes(state_, options_, files.run_files());
+  if (found.stop || found.files.empty()) {
+    return {.stop = found.stop};
+  }
+  const std::string warning = run_.parts.redactor.redact(other_files_warning(found.files));
+  notices.push_back(Notice::warning("other_files", warning));
+  files_warning_ = other_files_event(warning);
+  if (options_.dry_run != nullptr ||
+      !must_stop(StopKind::untracked_files,
+                 {.has_terminal = run_.parts.session.settings.has_terminal})) {
+    return {};
+  }
+  return {.stop = other_files_error(options_, found.files),
+          .question = plain_text(fmt::format(
+              "The run last ran in {}. This checkout has uncommitted files of its own: {}.",
+              origin_, file_list(found.files, ", ")))};
+}
+
+ResumeFinding DirectoryChange::check_files() {
+  if (std::optional<Error> stop = files.check(notices, warnings)) {
+    return {.stop = std::move(stop)};
+  }
   if (options_.purpose == Purpose::run && options_.call_answers == nullptr) {
     run_.parts.session.inputs.set_earlier_checkout(
         find_earlier_checkout(store_, state_, options_, has_moved_, files.run_files()));
   }
-}
-
-void DirectoryChange::check_other_files() {
-  const std::vector<std::string> others =
-      check_uncommitted_changes(state_, options_, files.run_files(), true);
-  if (others.empty()) {
-    return;
-  }
-  if (options_.dry_run == nullptr &&
-      must_stop(StopKind::untracked_files,
-                {.has_terminal = run_.parts.session.settings.has_terminal})) {
-    Prompt prompt;
-    prompt.lines = {plain_text(
-        fmt::format("The run last ran in {}. This checkout has uncommitted files of its own: {}.",
-                    origin_, file_list(others, ", ")))};
-    const Error stop = other_files_error(options_, others);
-    prompt.add_answers(stop.decision->answers);
-    prompt.choices.push_back(choice_of(PromptKey::leave, "change nothing"));
-    if (!is_key(ask_before_session(reporter_, std::move(prompt)), PromptKey::proceed)) {
-      throw Error(stop);
-    }
-  }
-  const std::string warning = run_.parts.redactor.redact(other_files_warning(others));
-  notices.push_back(Notice::warning("other_files", warning));
-  files_warning_ = other_files_event(warning);
+  return {};
 }
 
 void DirectoryChange::record() {

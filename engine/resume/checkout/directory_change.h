@@ -9,6 +9,7 @@
 
 #include "engine/resume/checkout/old_commit.h"
 #include "engine/resume/files/output_check.h"
+#include "engine/resume/finding.h"
 #include "engine/session/prepared_run.h"
 
 namespace runbook {
@@ -30,13 +31,14 @@ class DirectoryChange {
 
   /// See check_run_commit(). The command that submits a cluster job has made this check.
   /// Also warns of find_old_commit().
-  void check_commit();
-  /// Throws Error(sources_differ), unless --accept-changes is given. A cancel and an undo pass,
+  ResumeFinding check_commit();
+  /// Stops with sources_differ, unless --accept-changes is given. A cancel and an undo pass,
   /// because they execute the recorded sources.
-  void check_sources();
-  /// See check_uncommitted_changes() and OutputCheck::check(). Also sets the session's
-  /// EarlierCheckout.
-  void check_files();
+  ResumeFinding check_sources();
+  /// See check_uncommitted_changes(). Untracked files are a question that only a terminal asks.
+  ResumeFinding check_uncommitted_files();
+  /// See OutputCheck::check(). Also sets the session's EarlierCheckout.
+  ResumeFinding check_files();
   /// Records the accepted files, and the sources that the run has yet to load. REQUIRES: all
   /// checks have passed, and the start of the session is recorded.
   void record();
@@ -47,10 +49,8 @@ class DirectoryChange {
 
  private:
   void add_commit_warning(const std::string& kind, const OldCommit& old);
-  void check_other_files();
 
   Store& store_;
-  RunReporter& reporter_;
   const RunOptions& options_;
   PreparedRun& run_;
   const RunState& state_;

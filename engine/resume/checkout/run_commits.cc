@@ -106,20 +106,21 @@ Error other_head_error(const RunOptions& options, const std::string& cluster,
 
 /// A step that commits or pushes HEAD would use the other branch. A detached HEAD has none. The
 /// branches of a run that has switched are compared with its other work.
-void reject_other_branch(const RunState& state, const RunOptions& options,
-                         const std::string& cluster, const std::string& commit) {
+std::optional<Error> other_branch_error(const RunState& state, const RunOptions& options,
+                                        const std::string& cluster, const std::string& commit) {
   if (options.accept_changes || options.call_answers != nullptr) {
-    return;
+    return std::nullopt;
   }
   const std::string here = GitRefs(options.root).current_branch();
   const std::string left = left_branch(state, here).value_or("");
   if (!here.empty() && !left.empty() && !left_refs(state, {}).contains(kCurrentBranch)) {
-    throw other_head_error(options, cluster,
-                           fmt::format("run {} last ran on {}, but this checkout is on {}",
-                                       options.run, branch_text(left), branch_text(here)),
-                           "on this branch", switch_command_text(options.root, commit, left),
-                           commit);
+    return other_head_error(options, cluster,
+                            fmt::format("run {} last ran on {}, but this checkout is on {}",
+                                        options.run, branch_text(left), branch_text(here)),
+                            "on this branch", switch_command_text(options.root, commit, left),
+                            commit);
   }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -156,21 +157,19 @@ std::vector<RecordedCommand> recorded_commands(Store& store, const std::string& 
   return commands;
 }
 
-std::optional<event::ValueRecorded> check_run_commit(Store& store, const RunState& state,
-                                                     const RunOptions& options, bool is_elsewhere,
-                                                     const std::string& cluster) {
+CommitFinding check_run_commit(Store& store, const RunState& state, const RunOptions& options,
+                               bool is_elsewhere, const std::string& cluster) {
   const std::string here = read_git_head(options.root).commit;
   std::string left = commit_or_empty(
       recorded_context(state).value_or(SessionContext()).git.value_or(GitState()).commit);
   if (options.purpose != Purpose::run || here.empty() || left.empty()) {
-    return std::nullopt;
+    return {};
   }
   const std::vector<RecordedCommand> sessions =
       here == left ? std::vector<RecordedCommand>() : recorded_commands(store, options.run, state);
   const std::vector<std::string> commits = commits_since_move(sessions);
   if (here == left || std::ranges::count(commits, here) > 0) {
-    reject_other_branch(state, options, cluster, here);
-    return std::nullopt;
+    return {.stop = other_branch_error(state, options, cluster, here)};
   }
   if (!sessions.back().later_commits.empty()) {  // a killed session has no recorded end
     left = commit_or_empty(sessions.back().later_commits.back());
@@ -183,24 +182,25 @@ std::optional<event::ValueRecorded> check_run_commit(Store& store, const RunStat
     const std::string offered = is_unavailable ? commit_or_empty(commits.at(0)) : left;
     const std::string branch = GitRefs(options.root).current_branch();
     const std::optional<std::string> earlier = left_branch(state, branch);
-    throw other_head_error(
-        options, cluster,
-        fmt::format("run {} last ran at commit {:.12} in {}, but this checkout is at {:.12}{}",
-                    options.run, left, directory_text(state, state.last), here,
-                    earlier ? ", on " + branch_text(branch) : ""),
-        "at this commit",
-        switch_command_text(options.root, offered, is_unavailable ? "" : earlier.value_or("")),
-        left);
+    return {
+        .stop = other_head_error(
+            options, cluster,
+            fmt::format("run {} last ran at commit {:.12} in {}, but this checkout is at {:.12}{}",
+                        options.run, left, directory_text(state, state.last), here,
+                        earlier ? ", on " + branch_text(branch) : ""),
+            "at this commit",
+            switch_command_text(options.root, offered, is_unavailable ? "" : earlier.value_or("")),
+            left)};
   }
   if (recorded_other_commit(state).value_or(OtherCommit()).requested == here) {
-    return std::nullopt;  // `run --continue` has recorded its own warning
+    return {};  // `run --continue` has recorded its own warning
   }
   const records::Warning warning{
       .kind = stop_name(StopKind::changed_commit),
       .call = {},
       .text = fmt::format("the run was at commit {:.12}, and was resumed at commit {:.12}", left,
                           here)};
-  return records::kReplayWarning.event(warning, warning.kind + " " + here);
+  return {.warning = records::kReplayWarning.event(warning, warning.kind + " " + here)};
 }
 
 }  // namespace runbook

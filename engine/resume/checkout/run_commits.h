@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/error.h"
 #include "engine/journal/records/session_context.h"
 #include "engine/journal/run_state.h"
 #include "engine/session/run_options.h"
@@ -26,12 +27,15 @@ struct RecordedCommand {
 std::vector<RecordedCommand> recorded_commands(Store& store, const std::string& run,
                                                const RunState& state);
 
-/// Compares the checkout with the commit that the last session left. Returns the warning to record
-/// if the run continues at another one. In another working directory or on another branch, throws
-/// Error(run_outdated) instead, unless --accept-changes is given. Its commands submit the run to
-/// `cluster`, if one is given.
-std::optional<event::ValueRecorded> check_run_commit(Store& store, const RunState& state,
-                                                     const RunOptions& options, bool is_elsewhere,
-                                                     const std::string& cluster = {});
+struct CommitFinding {
+  std::optional<Error> stop{};
+  std::optional<event::ValueRecorded> warning{};  ///< to record if the run continues
+};
+
+/// Compares the checkout with the commit that the last session left. Another commit is a warning.
+/// In another working directory or on another branch, it is a stop, unless --accept-changes is
+/// given. The stop's commands submit the run to `cluster`, if one is given.
+CommitFinding check_run_commit(Store& store, const RunState& state, const RunOptions& options,
+                               bool is_elsewhere, const std::string& cluster = {});
 
 }  // namespace runbook

@@ -98,11 +98,11 @@ class UncommittedChanges {
                    .git.value_or(GitState())),
         end_(recorded_context(state).value_or(SessionContext()).git.value_or(GitState())) {}
 
-  GitPaths check(bool may_stop) const {
+  UncommittedFinding check() const {
     GitPaths modified;
     const GitState here = inspect_git(options_.root, &modified);
-    if (may_stop && !here.changes && !here.commit.empty() && end_.changes) {
-      reject_unknown_changes();
+    if (!here.changes && !here.commit.empty() && end_.changes) {
+      return {.stop = unknown_changes_error()};
     }
     if (!here.changes || here.commit.empty()) {
       return {};
@@ -116,8 +116,9 @@ class UncommittedChanges {
       }
     }
     // Without a recorded end, a killed command may have made the edits.
-    if (may_stop && end_.changes && here.changes != end_.changes) {
-      reject_differences(added, shared);
+    std::optional<Error> stop;
+    if (end_.changes && here.changes != end_.changes) {
+      stop = find_difference(added, shared);
     }
     std::istringstream untracked(git_output(
         top_, {"ls-files", "-z", "--others", "--exclude-standard", "--exclude=.runbook"}));
@@ -126,7 +127,7 @@ class UncommittedChanges {
         added.push_back(path);
       }
     }
-    return added;
+    return {.stop = stop, .files = added};
   }
 
  private:
@@ -134,17 +135,17 @@ class UncommittedChanges {
     return is_among_run_files(name_from_root(options_.root, top_, path), run_files_);
   }
 
-  [[noreturn]] void stop(const char* difference, const GitPaths& paths,
+  Error difference_error(const char* difference, const GitPaths& paths,
                          const std::string& stash) const {
-    throw uncommitted_error(options_,
-                            fmt::format("run {} last ran in {}, {} uncommitted changes of {}",
-                                        options_.run, directory_text(state_, state_.last),
-                                        difference, plain_text(file_list(paths, ", "))),
-                            stash);
+    return uncommitted_error(options_,
+                             fmt::format("run {} last ran in {}, {} uncommitted changes of {}",
+                                         options_.run, directory_text(state_, state_.last),
+                                         difference, plain_text(file_list(paths, ", "))),
+                             stash);
   }
 
-  [[noreturn]] void reject_unknown_changes() const {
-    throw answered_error(
+  Error unknown_changes_error() const {
+    return answered_error(
         Code::run_outdated,
         fmt::format("run {} last ran in {}, and this checkout may have uncommitted changes: git "
                     "status fails here, or takes too long",
@@ -155,7 +156,7 @@ class UncommittedChanges {
         Json{{"run", options_.run}});
   }
 
-  void reject_differences(GitPaths added, GitPaths shared) const {
+  std::optional<Error> find_difference(GitPaths added, GitPaths shared) const {
     const Json versions = recorded_versions();
     // The context lists only the first few files.
     std::erase_if(added, [&](const std::string& path) {
@@ -165,7 +166,8 @@ class UncommittedChanges {
       return versions.contains(path);
     });
     if (!added.empty()) {
-      stop("without this checkout's", added, stash_command_text(top_, added, shared));
+      return difference_error("without this checkout's", added,
+                              stash_command_text(top_, added, shared));
     }
     // A file that only changed during the session is the work of a step, which has its own checks.
     GitPaths missing = start_.files;
@@ -174,7 +176,7 @@ class UncommittedChanges {
              is_run_file(path) || !git_succeeds(top_, {"cat-file", "-e", "HEAD:" + path});
     });
     if (!missing.empty()) {
-      stop("and this checkout lacks its", missing, {});
+      return difference_error("and this checkout lacks its", missing, {});
     }
     GitPaths different;
     for (const auto& [path, version] : versions.items()) {
@@ -187,8 +189,9 @@ class UncommittedChanges {
       }
     }
     if (!different.empty()) {
-      stop("with other", different, {});
+      return difference_error("with other", different, {});
     }
+    return std::nullopt;
   }
 
   Json recorded_versions() const {
@@ -206,21 +209,20 @@ class UncommittedChanges {
 
 }  // namespace
 
-std::vector<std::string> check_uncommitted_changes(const RunState& state, const RunOptions& options,
-                                                   std::vector<std::string> run_files,
-                                                   bool may_stop) {
+UncommittedFinding check_uncommitted_changes(const RunState& state, const RunOptions& options,
+                                             std::vector<std::string> run_files) {
   for (const auto& step : unsaved_paths(state, {})) {
     for (const std::string& path : step.second) {
       run_files.push_back(path.substr(0, path.find_last_not_of('/') + 1));
     }
   }
-  GitPaths files = UncommittedChanges(state, options, std::move(run_files)).check(may_stop);
+  UncommittedFinding found = UncommittedChanges(state, options, std::move(run_files)).check();
   const std::filesystem::path top = git_work_tree(options.root);
-  std::erase_if(files, [&](const std::string& path) {
+  std::erase_if(found.files, [&](const std::string& path) {
     return lies_below(top / path, options.state_folder) ||
            records::kSource.exists(state, name_from_root(options.root, top, path));
   });
-  return files;
+  return found;
 }
 
 void record_uncommitted_changes(Journal& journal, const std::filesystem::path& root,

@@ -14,13 +14,16 @@
 
 namespace runbook {
 
-/// Returns the files that this checkout has added or modified, and the last session had not,
-/// relative to its top. Ignored files are exempt, and so are `run_files`, which have their own
-/// checks. With `may_stop`, throws Error(run_outdated) if it is certain that only one of the two
-/// has modified a tracked file or submodule.
-std::vector<std::string> check_uncommitted_changes(const RunState& state, const RunOptions& options,
-                                                   std::vector<std::string> run_files,
-                                                   bool may_stop);
+struct UncommittedFinding {
+  /// Set if it is certain that only one of the two has modified a tracked file or submodule.
+  std::optional<Error> stop{};
+  /// What this checkout has added or modified, and the last session had not, relative to its top.
+  std::vector<std::string> files{};
+};
+
+/// Ignored files are exempt, and so are `run_files`, which have their own checks.
+UncommittedFinding check_uncommitted_changes(const RunState& state, const RunOptions& options,
+                                             std::vector<std::string> run_files);
 
 /// At the end of an unfinished session: records the versions of the `modified` tracked files that
 /// have not changed during it. Those are the operator's, so no other check compares them.

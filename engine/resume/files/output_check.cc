@@ -223,7 +223,8 @@ std::vector<std::string> OutputCheck::run_files() const {
 
 // A stop precedes the restoration, because --rerun and `git pull` need the unedited files.
 // The exception is a stop for the index, because `git add` needs the edited ones.
-void OutputCheck::check(std::vector<Notice>& notices, std::vector<Notice>& warnings) {
+std::optional<Error> OutputCheck::check(std::vector<Notice>& notices,
+                                        std::vector<Notice>& warnings) {
   compare();
   if (may_restore_ && (!stops() || lacks_only_index())) {
     restore(notices);
@@ -233,9 +234,10 @@ void OutputCheck::check(std::vector<Notice>& notices, std::vector<Notice>& warni
     found_.revert_command = uncommitted_files(options_.root, edits_.edited).revert_command;
   }
   if (stops()) {
-    throw output_error(options_, state_, run_.opened.id, found_);
+    return output_error(options_, state_, run_.opened.id, found_);
   }
   report(notices, warnings);
+  return std::nullopt;
 }
 
 void OutputCheck::compare() {

@@ -27,8 +27,10 @@ class OutputCheck {
   bool restores(const std::string& path) const { return may_restore_ && edits_.restores(path); }
   /// Returns the paths that the run has written or edited.
   std::vector<std::string> run_files() const;
-  /// Restores the edits; a dry run only notes them. Throws Error(files_differ | file_unwritable).
-  void check(std::vector<Notice>& notices, std::vector<Notice>& warnings);
+  /// Restores the edits; a dry run only notes them. Returns Error(files_differ) if the run
+  /// must stop. Throws Error(file_unwritable).
+  [[nodiscard]] std::optional<Error> check(std::vector<Notice>& notices,
+                                           std::vector<Notice>& warnings);
   /// Records the accepted files and the warnings. REQUIRES: the session's start is recorded.
   void record();
 

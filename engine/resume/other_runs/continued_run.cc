@@ -66,7 +66,7 @@ bool is_blocked_by_file(const RunState& state, const std::string& run) {
   if (refusal_to_restart(state, run)) {
     return false;
   }
-  return std::ranges::any_of(unanswered_conflicts(state), [&state](const OpenConflict& conflict) {
+  return std::ranges::any_of(unanswered_conflicts(state), [&state](const ReplayConflict& conflict) {
     const StopKind kind = conflict.row().kind;
     return kind == StopKind::changed_input || (kind == StopKind::changed_command_input &&
                                                !file_changes(state, InputHistory(state)).empty());

@@ -17,6 +17,7 @@
 #include "engine/resume/checkout/context_capture.h"
 #include "engine/resume/checkout/directory_change.h"
 #include "engine/resume/files/earlier_files.h"
+#include "engine/resume/first_checks.h"
 #include "engine/session/allowed_changes.h"
 #include "engine/session/discarded_steps.h"
 #include "engine/session/session_record.h"
@@ -67,7 +68,7 @@ RunState state_after_comparison(Clock& clock, Store& real_store, const ModuleLis
   const RunState& state = copy.parts.journal.state();
   copy.parts.session.settings.has_terminal = has_terminal;
   DirectoryChange change(context, options, copy, nullptr);
-  change.check_commit();
+  admit(change.check_commit(), reporter);
   Header& header = copy.opened.file.header.value();
   allow_changes(header, state, options);
   copy.inputs = resumed_inputs(header, options, state, copy.parts.vault);

@@ -35,7 +35,7 @@ void accept_call_inputs(Session& session, const std::string& step) {
 
 /// Loops and calls are reached later than the check of finished work, which uses up the answer.
 void record_input_answers(Session& session) {
-  for (const OpenConflict& question : session.settings.open_questions) {
+  for (const ReplayConflict& question : session.settings.open_questions) {
     const auto answers = [&](const std::string& name) { return is_under(question.step, name); };
     if (std::ranges::none_of(session.settings.reuse, answers)) {
       continue;
@@ -105,8 +105,30 @@ void accept_steps_kept_after_rerun(Session& session) {
   }
 }
 
+std::set<std::string> changed_file_names(const RunState& state) {
+  std::set<std::string> names;
+  for (const InputChange& change : file_changes(state, InputHistory(state))) {
+    names.insert(change.file);
+  }
+  return names;
+}
+
+/// Returns the steps that have used a changed file other than those.
+std::set<const StepState*> users_of_other_files(const RunState& state,
+                                                const std::set<std::string>& names) {
+  std::set<const StepState*> steps;
+  for (const InputChange& change : file_changes(state, InputHistory(state))) {
+    if (!names.contains(change.file)) {
+      steps.insert(change.steps.begin(), change.steps.end());
+    }
+  }
+  return steps;
+}
+
 /// Removes the steps that --reuse names from the changes, and records that they stay as they are.
-void accept_reused_steps(Session& session, std::vector<InputChange>& changes) {
+/// The `excluded` steps remain.
+void accept_reused_steps(Session& session, std::vector<InputChange>& changes,
+                         const std::set<const StepState*>& excluded) {
   std::set<const StepState*> accepted;
   std::vector<InputChange> kept;
   for (InputChange& change : changes) {
@@ -114,7 +136,7 @@ void accept_reused_steps(Session& session, std::vector<InputChange>& changes) {
     reused.steps.clear();
     std::erase_if(change.steps, [&](const StepState* step) {
       const std::string* flag = reuse_flag_for(session.settings, step->path);
-      if (flag == nullptr) {
+      if (flag == nullptr || excluded.contains(step)) {
         return false;
       }
       if (accepted.insert(step).second) {
@@ -160,8 +182,9 @@ OutdatedWork finding_of_changes(std::vector<InputChange> changes) {
 }
 
 void add_finding_of_changes(Session& session, std::vector<InputChange> changes,
-                            std::vector<OutdatedWork>& findings) {
-  accept_reused_steps(session, changes);
+                            std::vector<OutdatedWork>& findings,
+                            const std::set<const StepState*>& excluded = {}) {
+  accept_reused_steps(session, changes, excluded);
   std::erase_if(changes, [](const InputChange& change) { return change.is_allowed; });
   if (!changes.empty()) {
     findings.push_back(finding_of_changes(std::move(changes)));
@@ -219,6 +242,13 @@ std::map<std::string, std::vector<std::string>> outdated_tags(const RunState& st
 }
 
 void find_changed_inputs(Session& session, std::vector<OutdatedWork>& findings) {
+  // An answer at a prompt or in a form does not cover a file that changed while it waited.
+  const bool is_answered =
+      std::exchange(session.settings.is_reuse_from_question, false) &&
+      std::ranges::any_of(session.settings.open_questions, [](const ReplayConflict& question) {
+        return question.row().is_about_finished_work;
+      });
+  const auto listed = is_answered ? changed_file_names(session.state()) : std::set<std::string>();
   try {
     for (const std::string& note : session.inputs.compare()) {
       session.notice(note);
@@ -228,8 +258,9 @@ void find_changed_inputs(Session& session, std::vector<OutdatedWork>& findings) 
   }
   find_outdated_tags(session);
   record_input_answers(session);
-  add_finding_of_changes(session, input_changes(session.state(), InputHistory(session.state())),
-                         findings);
+  add_finding_of_changes(
+      session, input_changes(session.state(), InputHistory(session.state())), findings,
+      is_answered ? users_of_other_files(session.state(), listed) : std::set<const StepState*>());
   accept_steps_kept_after_rerun(session);
 }
 

@@ -15,7 +15,7 @@ namespace {
 /// Returns false if the finding needs an operator's decision.
 bool resolve_finding(Session& session, const OutdatedWork& finding) {
   const ReplayConflict& conflict = finding.conflict;
-  if (reuse_flag_for(session.settings, conflict.step) == nullptr) {
+  if (!finding.accept || reuse_flag_for(session.settings, conflict.step) == nullptr) {
     return false;
   }
   session.notice("keeping " + shown_step(session.state(), conflict.step) + ", although " +
@@ -32,7 +32,7 @@ const std::string* reuse_flag_for(const SessionSettings& settings, const std::st
     if (!is_under(step, name)) {
       return false;
     }
-    const auto is_named = [&name](const OpenConflict& one) { return is_under(one.step, name); };
+    const auto is_named = [&name](const ReplayConflict& one) { return is_under(one.step, name); };
     const auto question = std::ranges::find_if(settings.open_questions, is_named);
     return question == settings.open_questions.end()
                ? std::ranges::none_of(settings.predicted_questions, is_named)
@@ -63,7 +63,7 @@ void resolve_outdated_work(Session& session, std::vector<OutdatedWork> findings)
       questions[position->second].headline.clear();
     }
   }
-  for (const OpenConflict& answered : session.settings.open_questions) {
+  for (const ReplayConflict& answered : session.settings.open_questions) {
     if (answered.row().is_about_finished_work) {  // it answers nothing in a new attempt
       std::erase(session.settings.reuse, answered.step);
     }

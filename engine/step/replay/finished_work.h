@@ -11,6 +11,7 @@ namespace runbook {
 struct OutdatedWork {
   ReplayConflict conflict;  ///< its step did the work, and its row is_about_finished_work
   /// Records that the work is kept, so that later sessions do not report the same finding.
+  /// Empty if its check has already applied --reuse.
   std::function<void()> accept{};
 };
 

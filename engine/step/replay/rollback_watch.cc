@@ -227,10 +227,11 @@ void RollbackWatch::take_answers() {
     rollback.status = Rollback::Status::dismissed;
     record_rollback(session_.journal, rollback);
     // Without another question, the flag would answer all conflicts of the step's next attempt.
-    const auto is_other = [&rollback](const OpenConflict& one) {
+    const auto is_other = [&rollback](const ReplayConflict& one) {
       return one.step == rollback.question && one.row().kind != StopKind::rollback;
     };
-    if (std::ranges::count(settings.open_questions, rollback.question, &OpenConflict::step) == 0 &&
+    if (std::ranges::count(settings.open_questions, rollback.question, &ReplayConflict::step) ==
+            0 &&
         std::ranges::none_of(settings.predicted_questions, is_other)) {
       std::erase(settings.reuse, rollback.question);
     }

@@ -186,10 +186,10 @@ void add_rollback_notes(Card& card, const CardFacts& facts) {
   }
 }
 
-std::string correction_card(const CardFacts& facts, const std::vector<OpenConflict>& conflicts,
+std::string correction_card(const CardFacts& facts, const std::vector<ReplayConflict>& conflicts,
                             const Decision& decision, const Style& style) {
   std::string title;
-  for (const OpenConflict& conflict : conflicts) {
+  for (const ReplayConflict& conflict : conflicts) {
     title += (title.empty() ? "" : "; ") + conflict.shown_text();
   }
   Card card(style, facts.state_option);
@@ -294,7 +294,7 @@ std::string waiting_card(const CardFacts& facts, const Style& style,
   return card.take();
 }
 
-std::string conflict_card(const CardFacts& facts, const std::vector<OpenConflict>& conflicts,
+std::string conflict_card(const CardFacts& facts, const std::vector<ReplayConflict>& conflicts,
                           const Style& style) {
   DecisionFacts known = decision_facts(facts);
   known.conflicts = conflicts;
@@ -310,7 +310,7 @@ std::string conflict_card(const CardFacts& facts, const std::vector<OpenConflict
     title = "finished work is no longer current";
   }
   card.head(facts.error.code, Color::wait, title);
-  for (const OpenConflict& conflict :
+  for (const ReplayConflict& conflict :
        std::span(conflicts).first(std::min(conflicts.size(), kShownConflicts))) {
     card.exact("step", shown_step(facts.state, conflict.step));
     card.block("why", conflict.shown_text());
@@ -338,7 +338,7 @@ std::string conflict_card(const CardFacts& facts, const std::vector<OpenConflict
 
 std::string correction_section(const RunState& state) {
   std::string text;
-  for (const OpenConflict& conflict : unanswered_conflicts(state)) {
+  for (const ReplayConflict& conflict : unanswered_conflicts(state)) {
     text += asks_about_correction(state, conflict) ? "  " + conflict.text + "\n" : "";
   }
   if (text.empty()) {

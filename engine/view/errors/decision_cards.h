@@ -20,7 +20,7 @@ std::string waiting_card(const CardFacts& facts, const Style& style,
                          const ExpectedSteps& expected = {});
 
 /// REQUIRES: `conflicts` is not empty.
-std::string conflict_card(const CardFacts& facts, const std::vector<OpenConflict>& conflicts,
+std::string conflict_card(const CardFacts& facts, const std::vector<ReplayConflict>& conflicts,
                           const Style& style);
 /// Returns all changes and steps of an open question about a correction, for `status`.
 std::string correction_section(const RunState& state);

@@ -211,7 +211,7 @@ class RunActionReader {
     add_continuation(step.path);
   }
 
-  CommandLine::Options chosen_options(const OpenConflict& conflict, const std::string& field) {
+  CommandLine::Options chosen_options(const ReplayConflict& conflict, const std::string& field) {
     std::vector<std::string> selected;
     const CorrectionList list = correction_list(run_.state);
     for (std::size_t i = 0; i < list.entries.size(); ++i) {
@@ -242,7 +242,7 @@ class RunActionReader {
 
   void add_conflict_answers() {
     bool rewinds = false;
-    for (const OpenConflict& conflict : unanswered_conflicts(run_.state)) {
+    for (const ReplayConflict& conflict : unanswered_conflicts(run_.state)) {
       const std::string field =
           "c." + std::to_string(run_.state.find_step(conflict.step)->index + 1);
       for (const CommandLine::Option& option : chosen_options(conflict, field)) {

@@ -51,7 +51,7 @@ Html selection_fields(const RunView& run, const std::string& name) {
 
 }  // namespace
 
-Html conflict_buttons(const RunView& run, const StepState& step, const OpenConflict& conflict) {
+Html conflict_buttons(const RunView& run, const StepState& step, const ReplayConflict& conflict) {
   Html buttons;
   for (const Answer& answer : decision_of(run.state, run.id, conflict).answers) {
     if (!answer.key) {
@@ -68,10 +68,10 @@ Html conflict_buttons(const RunView& run, const StepState& step, const OpenConfl
 }
 
 Html conflict_fields(const Site& site, Store& store, const RunView& run, const Fields& query) {
-  std::vector<OpenConflict> conflicts = unanswered_conflicts(run.state);
+  std::vector<ReplayConflict> conflicts = unanswered_conflicts(run.state);
   load_conflict_details(conflicts, site.project.state / "runs" / run.id, store.shared());
   Html fields;
-  for (const OpenConflict& conflict : conflicts) {
+  for (const ReplayConflict& conflict : conflicts) {
     const std::string name = "c." + std::to_string(run.state.find_step(conflict.step)->index + 1);
     Html choices;
     Html commands;

@@ -10,7 +10,7 @@
 namespace runbook::web {
 
 /// Returns a button for each answer, which opens the resume form with that answer selected.
-Html conflict_buttons(const RunView& run, const StepState& step, const OpenConflict& conflict);
+Html conflict_buttons(const RunView& run, const StepState& step, const ReplayConflict& conflict);
 /// Returns the details and the answers of the open conflicts. Only operators may see them.
 Html conflict_fields(const Site& site, Store& store, const RunView& run, const Fields& query);
 /// Returns the answers to any other stop; nothing if there are none.

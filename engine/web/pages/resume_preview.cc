@@ -37,7 +37,7 @@ runbook::Action action_on_resume(const RunState& state, const StepState& step) {
 /// Returns the steps that an answer in the dialog would run again.
 std::set<std::string> steps_of_answers(const RunView& run) {
   std::set<std::string> steps;
-  for (const OpenConflict& conflict : unanswered_conflicts(run.state)) {
+  for (const ReplayConflict& conflict : unanswered_conflicts(run.state)) {
     for (const Answer& answer : decision_of(run.state, run.id, conflict).answers) {
       const std::vector<std::string> restarted =
           restarted_steps(run.state, answering_options(answer));
@@ -71,7 +71,7 @@ Html unfinished_row(const RunView& run, const StepState& step, const std::set<st
                            " may or may not have taken effect. Unless a probe or an option of the "
                            "step settles that, the resume stops here, and you must mark the step.");
   }
-  if (std::ranges::count(unanswered_conflicts(run.state), step.path, &OpenConflict::step) > 0) {
+  if (std::ranges::count(unanswered_conflicts(run.state), step.path, &ReplayConflict::step) > 0) {
     return preview_row("unknown", "decide", path, "Continues with your answer, or asks again.");
   }
   if (std::holds_alternative<Refuse>(action_on_resume(run.state, step))) {

@@ -85,7 +85,7 @@ std::string_view last_lines_of(std::string_view text) {
 }
 
 Html decision_buttons(const RunView& run, const User& user, const StepState& step) {
-  for (const OpenConflict& conflict : unanswered_conflicts(run.state)) {
+  for (const ReplayConflict& conflict : unanswered_conflicts(run.state)) {
     if (conflict.step == step.path) {
       return user.may_operate && can_be_resumed(run) ? conflict_buttons(run, step, conflict)
                                                      : Html();

@@ -314,6 +314,23 @@ test('a notice does not capitalize the name that it starts with', async (t) => {
   assert.equal(await notice.evaluate((element) => getComputedStyle(element, '::first-letter').textTransform), 'none');
 });
 
+test('the names of a renamed step are typed into the resume form', async (t) => {
+  const check = "step('check', function() assert(require('fs').exists 'fixed') end)";
+  const { project, server, run } = await servedJob(t, 1, `step('pay', function() sh 'echo old >>ledger' end) ${check}`);
+  writeJob(project, `step('log', function() sh ':' end) step('send', function() sh 'echo old >>ledger' end) ${check}`);
+  project.write('fixed', '');
+  await project.exits(12, 'resume');
+  const page = await open(t, server, `?run=${run}`);
+  await press(page, 'Resume…');
+  await page.getByRole('radio', { name: '--same NEW=OLD' }).check();
+  await page.locator('dialog [name=renamed]').fill('send=pay');
+  await see(page, '--same send=pay', 'dialog .equivalent');
+  await assertAccessible(page);
+  await press(page, 'Resume');
+  await see(page, 'Succeeded in');
+  assert.deepEqual(project.lines('ledger'), ['old']);
+});
+
 for (const stop of STOPS) {
   test(`${stop.name} in the resume form, as by the printed command`, async (t) => {
     const project = await projectBefore(t, stop);

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "engine/base/json.h"
-#include "engine/step/replay/rules/conflict.h"
+#include "engine/journal/stops/conflict.h"
 
 namespace runbook::replay {
 

@@ -82,3 +82,29 @@ for (const [name, steps] of Object.entries(HARMLESS)) {
     await terminal.exits(0);
   });
 }
+
+const READERS = {
+  step: "step('load', function() change 'cat a b c >/dev/null' end)",
+  loop: "each('load', { 'a', 'b', 'c' }, function(name) change(':', name) end)",
+};
+for (const [name, steps] of Object.entries(READERS)) {
+  async function keepsAfterEdit(t, file) {
+    const project = new InputProject(t, `${steps} step('check', verify)`, { a: 'old', b: 'old', c: 'old' });
+    await project.failAndCorrect({ a: 'new', b: 'new' });
+    const terminal = new TerminalRun(project, ['resume']);
+    await terminal.expect('your choice:');
+    project.write(file, 'newer');
+    terminal.press('u', 'Enter');
+    return terminal;
+  }
+
+  test(`the key that keeps a ${name} does not accept a file that the question has not listed`, async (t) => {
+    const terminal = await keepsAfterEdit(t, 'c');
+    await terminal.answer(/\bc has changed since/, 'u');
+    await terminal.exits(0);
+  });
+
+  test(`the key that keeps a ${name} accepts another edit of a listed file`, async (t) => {
+    await (await keepsAfterEdit(t, 'a')).exits(0);
+  });
+}
