@@ -1,4 +1,4 @@
-# The C++ test programs. support/tiers.txt lists the other tests.
+# The C++ test programs. support/register.cmake finds the other tests.
 include(support/targets.cmake)
 
 # Until ctest has measured the tests it starts them in this order, so the directories with long tests come first.

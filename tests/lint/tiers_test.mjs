@@ -11,18 +11,6 @@ const read = (path) => fs.readFileSync(join(top, path), 'utf8');
 const rowsOf = (path) => read(path).match(/^\w.*/gm).map((line) => line.split(' | '));
 const rows = rowsOf('tests/support/tiers.txt').filter(([, , options]) => !options?.startsWith('--crash'));
 
-function filesIn(directory) {
-  return fs.readdirSync(join(top, directory), { withFileTypes: true })
-    .filter(({ name }) => name !== 'node_modules' && !name.startsWith('.'))
-    .flatMap((entry) => (entry.isDirectory() ? filesIn(join(directory, entry.name)) : join(directory, entry.name)));
-}
-
-test('every test file has a row in tiers.txt', () => {
-  const listed = new Set(rows.map(([path]) => path));
-  const files = ['examples', 'recipes', 'tests'].flatMap(filesIn).filter((path) => /_test\.(lua|mjs|sh)$/.test(path));
-  assert.deepEqual(files.filter((path) => !listed.has(path)), []);
-});
-
 test('every row names a file and a tier or part, and no file has two tiers', () => {
   const known = [...TIERS, ...rowsOf('tests/real/parts.txt').map(([name]) => name)];
   assert.deepEqual(rowsOf('tests/support/tiers.txt').filter(([path, tier]) => !fs.existsSync(join(top, path)) || !known.includes(tier)), []);
@@ -43,10 +31,10 @@ test('every folder of the engine has a test directory', () => {
 });
 
 /** A checkout whose cases record that they ran. `run` executes tests/run.sh there, without the set-up and the build. */
-function checkout(t, catchVersion = 2) {
+function checkout(t, catchVersion = 2, files = {}) {
   const project = new Project(t);
   for (const path of ['tests/run.sh', 'tests/support/suite.sh', 'tests/support/selection.sh']) project.write(path, read(path));
-  for (const path of ['examples/setup.sh', 'tests/support/build.sh', 'tests/b/real_test.mjs']) project.write(path, '');
+  for (const path of ['examples/setup.sh', 'recipes/README.md', 'tests/support/build.sh', 'tests/b/real_test.mjs']) project.write(path, '');
   project.write('tests/support/tiers.txt', [
     'tests/a/one_test.mjs | sampled | main (1)', 'tests/b/real_test.mjs | docker', 'tests/b/two_test.cc | extended | slow', '',
   ].join('\n'));
@@ -59,6 +47,7 @@ function checkout(t, catchVersion = 2) {
     *) printf '%s\\n' "$1" >>../ran ;; esac`);
   project.write('build/CTestTestfile.cmake', `set(top "${project.root}")\nset(catch_version ${catchVersion})
     include("${top}/tests/support/register.cmake")\nregister_table()\nregister_program("${project.path('bin')}" test_two "")\n`);
+  for (const [path, text] of Object.entries(files)) project.write(path, text);
   return async (...args) => {
     project.write('ran', '');
     const { code, output } = await project.start('sh', 'tests/run.sh', ...args).ended;
@@ -73,6 +62,13 @@ for (const version of [2, 3]) {
     assert.match(output, /are a sample.*\n2 passed, 0 failed, 0 skipped\n$/);
   });
 }
+
+test('a file without a row is a default test, and its path selects it', async (t) => {
+  const paths = ['tests/c/new_test.sh', 'tests/c/helper.sh', 'tests/c/node_modules/other_test.sh', 'tests/c/.cache/old_test.sh'];
+  const run = checkout(t, 2, Object.fromEntries(paths.map((path) => [path, `echo ${path} >>ran`])));
+  assert.deepEqual((await run()).ran, ['fast\\, a < b', 'main (1)', paths[0]]);
+  for (const path of ['tests/c', paths[0]]) assert.deepEqual((await run(path)).ran, [paths[0]]);
+});
 
 test('CI runs every case once', async (t) => {
   const run = checkout(t);

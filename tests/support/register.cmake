@@ -1,4 +1,4 @@
-# CTest includes this file when it starts. It registers the rows of tiers.txt and the cases of the C++ programs.
+# CTest includes this file when it starts. It registers the test files and the cases of the C++ programs, as tiers.txt says.
 #
 #   ctest           the default tests; the label `sample` marks those that an extended test repeats in full
 #   ctest -C slow   also the tests with the labels `extended` and `crash_points`
@@ -69,8 +69,27 @@ function(register_recipe_test path tier texts)
   register(${path} ${tier} ${runbook_test} ${path})
 endfunction()
 
+# Sets `rows` to the rows of tiers.txt, and a row of the tier `default` for each Node.js, Lua or shell test that has none.
+function(read_rows)
+  file(STRINGS "${top}/tests/support/tiers.txt" rows ENCODING UTF-8 REGEX "^[^# ]+ \\| ")
+  set(listed ${rows})
+  list(FILTER listed EXCLUDE REGEX " \\| --crash")
+  list(TRANSFORM listed REPLACE " .*" "")
+  execute_process(
+    COMMAND find examples recipes tests ( -name node_modules -o -name .* ) -prune
+      -o ( -name *_test.lua -o -name *_test.mjs -o -name *_test.sh ) -print
+    WORKING_DIRECTORY "${top}" OUTPUT_VARIABLE text COMMAND_ERROR_IS_FATAL ANY)
+  string(REGEX MATCHALL "[^\n]+" unlisted "${text}")
+  list(REMOVE_ITEM unlisted ${listed})
+  list(TRANSFORM unlisted APPEND " | default")
+  list(APPEND rows ${unlisted})
+  list(SORT rows)
+  set(rows "${rows}" PARENT_SCOPE)
+endfunction()
+
 function(register_table)
-  file(STRINGS "${top}/tests/support/tiers.txt" rows ENCODING UTF-8 REGEX "^[^# ]+ \\| (default|sampled|extended|crash_points)( |$)")
+  read_rows()
+  list(FILTER rows INCLUDE REGEX "^[^|]+ \\| (default|sampled|extended|crash_points)( |$)")
   foreach(row IN LISTS rows)
     string(REPLACE " | " ";" columns "${row}")
     list(POP_FRONT columns path tier)

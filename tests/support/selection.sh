@@ -10,14 +10,19 @@ parts_of() {
     sort -u | paste -s -d ' ' -
 }
 
+# has_test_files PATH
+has_test_files() {
+  find "$1" -name node_modules -prune -o -print | grep -qE '_test\.(lua|mjs|sh)$' || grep -rq --include='*.cc' '^TEST_CASE' "$1"
+}
+
 # select_path PATH: adds a test file or directory to the selection. Fails if it has no tests.
 select_path() {
   path=$(realpath -e --relative-to="$top" -- "$1") || return
   start="^$(printf '%s' "$path" | sed 's/[][().*+?^$|]/\\&/g')"
   pattern="${start}[/: ]|$start\$"
   if [ "$path" = . ]; then pattern='^[a-z]'; fi
-  if ! grep -qE "$pattern" "$top/tests/support/tiers.txt" && ! grep -rq --include='*.cc' '^TEST_CASE' "$1"; then
-    printf '%s has no C++ test cases, and no row in tests/support/tiers.txt. See tests/README.md.\n' "$1" >&2
+  if ! grep -qE "$pattern" "$top/tests/support/tiers.txt" && ! has_test_files "$1"; then
+    printf '%s has no tests. See tests/README.md.\n' "$1" >&2
     return 1
   fi
   selection=${selection:+$selection|}$pattern
