@@ -9,11 +9,16 @@ cd "$top" || exit 1
 . tests/support/suite.sh
 . tests/real/change.sh
 
+# The scripts of this commit are exempt from ShellCheck and ESLint, except for the following ones.
+before_checks=7f83dd3a1
+checked_old_scripts='.ci/run tests/real/clang_tidy.mjs tests/real/linters.sh tests/real/part.sh tests/real/plan.sh
+tests/real/run.sh tests/run.sh tests/support/project.mjs tests/support/suite.sh tests/support/traps.mjs'
+
 # new_scripts EXTENSIONS INTERPRETERS: the new files whose name or first line matches these regular expressions.
 new_scripts() {
-  files=$(new_files .) || return
-  # shellcheck disable=SC2016  # an awk program
-  printf '%s\n' "$files" | LC_ALL=C xargs -r -d '\n' awk -v name="[.]($1)\$" -v line="^#!.*[/ ]($2)( |\$)" \
+  files=$(new_files "$before_checks" .) || return
+  # shellcheck disable=SC2016,SC2086  # an awk program; one word per file
+  printf '%s\n' "$files" $checked_old_scripts | LC_ALL=C xargs -r -d '\n' awk -v name="[.]($1)\$" -v line="^#!.*[/ ]($2)( |\$)" \
     'FNR == 1 && (FILENAME ~ name || $0 ~ line) { print FILENAME }'
 }
 

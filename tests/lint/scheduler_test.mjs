@@ -122,6 +122,24 @@ test('the C++ checks skip a file that only moved or changed its includes', async
   assert.equal(await edited('echo "int b;" >>modules/b.cc'), 'modules/b.cc\n');
 });
 
+test('a file is new to the linters if it was added after their commit, and that needs the history', async (t) => {
+  const shell = await repository(t);
+  const first = (await shell('git rev-parse HEAD~')).stdout.trim();
+  const newFiles = (change) => shell(`${change}; . tests/real/change.sh; new_files ${first} modules`);
+  for (const change of ['git mv modules/ssh/a.cc modules/b.cc', 'git commit -qm move; echo "int b;" >modules/b.cc; git commit -qam rewrite']) {
+    const { code, output } = await newFiles(change);
+    assert.deepEqual([code, output], [0, '']);
+  }
+  for (const change of ['mkdir -p modules/ssh; echo "int c;" >modules/ssh/a.cc', 'git add -A; git commit -qm add']) {
+    assert.equal((await newFiles(change)).output, 'modules/ssh/a.cc\n');
+  }
+  for (const change of ['git clone -q --depth 1 "file://$PWD" ../shallow; cd ../shallow', 'rm -rf .git']) {
+    const { code, output } = await newFiles(change);
+    assert.equal(code, 1);
+    assert.match(output, /need the Git history.*git fetch --unshallow/);
+  }
+});
+
 test('the campaign shortens a part, and a named part runs in full', async (t) => {
   const shell = await repository(t, { helm: 'echo "share $RUNBOOK_SHARE"' });
   assertEnding(await shell('sh tests/real/run.sh'), 0, '4 passed, 0 failed, 0 skipped', /^share 25$/m);

@@ -101,25 +101,6 @@ TEST_CASE("The tests directory has at most 16 entries", "[lint]") {
   CHECK(entries.size() <= 16);
 }
 
-TEST_CASE("Each file that is exempt from the linters exists", "[lint]") {
-  std::set<std::string> paths;
-  std::string list;
-  for (const File& file : all_files()) {
-    paths.insert(file.path);
-    if (file.path == "tests/real/lint-exempt.txt") {
-      list = file.text;
-    }
-  }
-  REQUIRE_FALSE(list.empty());
-  std::vector<std::string> complaints;
-  for (const std::string& line : split(list, '\n')) {
-    if (!line.empty() && !line.starts_with('#') && !paths.contains(line)) {
-      complaints.push_back("lint-exempt.txt lists " + line + ": update or remove the line");
-    }
-  }
-  expect_none(complaints);
-}
-
 TEST_CASE("Each folder says what it is for", "[lint]") {
   std::set<std::string> wanted = {"engine", "modules", "stdlib", "examples", "recipes", "tests"};
   std::set<std::string> present;

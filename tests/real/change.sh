@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Sourced by plan.sh and the linters: the files of the change under test, and the files that are not exempt from linting.
+# Sourced by plan.sh and the linters: the files of the change under test, and the files that are newer than a check.
 
 # Prints RUNBOOK_BASE, or by default the newest commit that is four hours older than HEAD. Prints nothing if this clone
 # does not have that commit.
@@ -25,14 +25,31 @@ changed_files() {
   git ls-files --others --exclude-standard -- "$@"
 }
 
-# only_existing, only_new: filter a list of paths. grep exits with 1 if no line is left.
+# Filters a list of paths.
 only_existing() { while IFS= read -r file; do [ ! -f "$file" ] || printf '%s\n' "$file"; done; }
-only_new() { grep -vxF -f tests/real/lint-exempt.txt || [ $? = 1 ]; }
 
-# new_files PATHSPEC…
+# old_files COMMIT: the files of that commit, under their present names. It follows each rename, because one comparison with
+# COMMIT would take a moved file for a new one once half of it has been edited.
+old_files() {
+  if ! git merge-base --is-ancestor "$1" HEAD 2>/dev/null; then
+    printf 'The linters need the Git history since commit %s to tell which files are new. In a shallow clone, run: git fetch --unshallow\n' "$1" >&2
+    return 1
+  fi
+  history=$(git ls-tree -r --name-only "$1" &&
+    git log --topo-order --reverse --format= --name-status -M -l0 --diff-filter=R "$1..HEAD" &&
+    git diff --name-status -M -l0 --diff-filter=R HEAD) || return
+  printf '%s\n' "$history" | awk -F '\t' '
+    NF == 1 { old[$1] }
+    NF == 3 && $2 in old { delete old[$2]; old[$3] }
+    END { for (path in old) print path }'
+}
+
+# new_files COMMIT PATHSPEC…: the files that were added after that commit, committed or not.
 new_files() {
+  old=$(old_files "$1") || return
+  shift
   all=$(git ls-files --cached --others --exclude-standard -- "$@") || return
-  printf '%s\n' "$all" | only_existing | only_new
+  printf '%s\n' "$old" // "$all" | awk '$0 == "//" { listing = 1; next } !listing { old[$0] } !($0 in old)' | only_existing
 }
 
 # Hashes the C++ code on stdin, without its #include lines and the empty lines that group them.

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Runs the linters that need a build: sh tests/real/linters.sh
-# A file is new unless lint-exempt.txt lists it. The C++ checks are slow, so they cover only the change (change.sh).
+# The C++ checks are slow, so they cover only the change (change.sh).
 set -eu
 
 top=$(CDPATH='' cd -- "$(dirname -- "$0")/../.." && pwd)
@@ -8,19 +8,23 @@ cache=${RUNBOOK_REAL_CACHE:-${HOME:?}/.cache/runbook-real}
 cd "$top"
 . tests/real/change.sh
 
+# The files of this commit are exempt from clang-tidy and the type check.
+before_checks=b798ade3c
+
 check_cpp() {
   files=$(edited_cpp_files) || return
   [ -n "$files" ] || return 0
+  new=$(new_files "$before_checks" '*.cc' '*.h') || return
   cmake -S . -B build/separate -G Ninja -DRUNBOOK_WERROR=ON >/dev/null || return
   # shellcheck disable=SC2046,SC2086  # one word per file
   node tests/real/compile_alone.mjs build/separate "$cache/compiled" $files &&
-    node tests/real/clang_tidy.mjs build/separate "$cache/tidy" $(printf '%s\n' "$files" | only_new)
+    node tests/real/clang_tidy.mjs build/separate "$cache/tidy" $(printf '%s\n' "$files" "$new" | sort | uniq -d)
 }
 
 # check_lua PATHSPEC…
 # The workspace has the directories of the new files, and the definitions of `runbook meta`. The whole tree takes minutes.
 check_lua() {
-  files=$(new_files "$@") || return
+  files=$(new_files "$before_checks" "$@") || return
   # With an excluding pathspec, git 2.39 lists nothing below a long common prefix.
   files=$(printf '%s\n' "$files" | sed '\|/examples/|d; /_test\.lua$/d')
   [ -n "$files" ] || return 0
