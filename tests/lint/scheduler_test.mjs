@@ -146,6 +146,16 @@ test('the campaign shortens a part, and a named part runs in full', async (t) =>
   assertEnding(await shell('sh tests/real/run.sh helm long'), 0, '2 passed, 0 failed, 0 skipped', /^share 100$/m);
 });
 
+test('a part without a function runs the Node.js files of its rows until one fails', async (t) => {
+  const shell = await repository(t);
+  const run = (...lines) => shell(`echo 'twice() { "$@" && "$@"; }' >tests/real/parts.sh; : >ran
+    for name in a b; do echo "import fs from 'node:fs'; fs.appendFileSync('ran', '$name');" >$name.mjs; done
+    printf '%s\\n' '${lines.join("' '")}' >tests/support/tiers.txt; sh tests/real/run.sh git >log 2>&1 || echo failed; cat ran`);
+  assert.equal((await run('a.mjs | git', 'a.mjs | ssh', 'b.cc | git', 'b.mjs | git | twice node')).stdout, 'abb');
+  assert.equal((await run('a.mjs | git | false', 'b.mjs | git')).stdout, 'failed\n');
+  assert.equal((await run('a.mjs | ssh')).stdout, 'failed\n');
+});
+
 test('a failed installation fails its part', async (t) => {
   const shell = await repository(t);
   assertEnding(await shell('MISSING=database sh tests/real/run.sh --ci'), 1, '0 passed, 1 failed, 0 skipped');
@@ -235,19 +245,29 @@ test('an interrupted campaign reports its finished parts', async (t) => {
 
 const rows = source('tests/real/parts.txt').match(/^[a-z].*/gm).map((row) => row.split(/ *\| */));
 
-test('each real part has a command and existing paths, and each command has a part', () => {
-  const commands = ['parts', 'sanitizers', 'ci_samples'].flatMap((name) => source(`tests/real/${name}.sh`).match(/(?<=^prove_)\w+/gm));
-  assert.deepEqual(rows.map(([name]) => name).sort(), commands.sort());
+const functionsIn = (script) =>
+  new Map([...source(`tests/real/${script}.sh`).matchAll(/^prove_(\w+)\(\) \{(?: .*|\n(?: {2}.*\n)*)/gm)].map(([body, name]) => [name, body]));
+const functions = new Map(['parts', 'sanitizers', 'ci_samples'].flatMap((script) => [...functionsIn(script)]));
+const fileRows = source('tests/support/tiers.txt').match(/^\S+\.mjs .*/gm).map((row) => row.split(' | '));
+const runsRows = (part) => !functions.has(part) || functions.get(part).includes('run_files');
+const filesOf = (part) => fileRows.filter(([, name]) => name === part).map(([path]) => path);
+
+test('each real part has a function or files, and existing paths, and each function has a part', () => {
+  const parts = rows.map(([name]) => name);
+  assert.deepEqual(parts.filter((part) => runsRows(part) && filesOf(part).length === 0), []);
+  assert.deepEqual([...functions.keys()].filter((name) => !parts.includes(name)), []);
+  assert.deepEqual(fileRows.filter(([, part, command]) => command && part !== 'extended' && !runsRows(part)), []);
   assert.deepEqual(rows.flatMap((row) => row[4].split(' ')).filter((path) => !existsSync(join(top, path))), []);
 });
 
 test('a change to a test file selects the part that runs it', () => {
-  for (const [command, name] of source('tests/real/parts.sh').matchAll(/^prove_(\w+)\(\) \{(?: .*|\n(?: {2}.*\n)*)/gm)) {
-    const paths = rows.find((row) => row[0] === name)[4].split(' ');
-    for (const file of command.match(/tests\/[\w/]+\.mjs/g) ?? []) {
-      assert.ok(paths.some((path) => `${file}/`.startsWith(`${path}/`)), `add ${file} to the paths of ${name} in parts.txt`);
-    }
-  }
+  const missing = rows.flatMap(([name, , , , paths]) => {
+    const files = runsRows(name) ? filesOf(name) : [];
+    files.push(...functionsIn('parts').get(name)?.match(/tests\/[\w/]+\.mjs/g) ?? []);
+    return files.filter((file) => !paths.split(' ').some((path) => `${file}/`.startsWith(`${path}/`)))
+      .map((file) => `add ${file} to the paths of ${name} in parts.txt`);
+  });
+  assert.deepEqual(missing, []);
 });
 
 test('the workflow names exactly the parts that need cgroup v1', async (t) => {

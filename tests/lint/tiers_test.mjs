@@ -20,7 +20,7 @@ test('every row names a file and a tier or part, and no file has two tiers', () 
 
 // `runbook test` itself fails if a filter selects nothing.
 test('the cases that a row names are in its file', () => {
-  const missing = rows.filter(([path]) => !path.endsWith('.lua')).flatMap(([path, , ...texts]) =>
+  const missing = rows.filter(([path, tier]) => TIERS.includes(tier) && !path.endsWith('.lua')).flatMap(([path, , ...texts]) =>
     texts.filter((text) => !read(path).replace(/"\s+"/g, '').includes(text)).map((text) => `${path}: ${text}`));
   assert.deepEqual(missing, []);
 });
