@@ -101,10 +101,10 @@ prove_terraform() {
 prove_geth() { offline build/tests/modules/test_chains '[.geth]' && run_files; }
 # From a git URL, too, is a build of its own: packages.sh git.
 prove_packages() { sh tests/real/packages.sh deb tarball glibc container; }
-prove_docker() { program modules/docker/test_modules_docker '[.docker]' && run_files; }
-prove_docker_current() {
-  RUNBOOK_TEST_DOCKER=current program modules/docker/test_modules_docker -# \
-    '[#interruption_test],logins override*,A missing compose*,What goes wrong with containers*'
+prove_docker() {
+  program modules/docker/test_modules_docker '[.docker]' && run_files &&
+    RUNBOOK_TEST_DOCKER=current program modules/docker/test_modules_docker -# \
+      '[#interruption_test],logins override*,A missing compose*,What goes wrong with containers*'
 }
 prove_git() { PATH="$cache/conda/git/bin:$PATH" program modules/git/test_modules_git && run_files; }
 prove_coophive_real_programs() {
@@ -114,9 +114,10 @@ prove_coophive_real_programs() {
   fi
   run_files
 }
-prove_hardhat_node() { program modules/test_chains '[.hardhat]'; }
-prove_hardhat() { program modules/test_modules_hardhat '[.hardhat]'; }
-prove_kubernetes() { program modules/kubectl/test_modules_kubectl '[.kubernetes]'; }
+prove_hardhat() { program modules/test_modules_hardhat '[.hardhat]' && program modules/test_chains '[.hardhat]' && run_files; }
+prove_kubernetes() {
+  program modules/kubectl/test_modules_kubectl '[.kubernetes]' && program modules/devspace/test_modules_devspace '[.kubernetes]' && run_files
+}
 # on_kubelets NAME…: the files tests/engine/cluster/NAME_test.mjs, one at a time, on one cluster.
 on_kubelets() { sh tests/real/kubelet/cluster.sh sh -ec 'for name; do node "tests/engine/cluster/${name}_test.mjs"; done' - "$@"; }
 # If time is short, one of the files, chosen at random. The campaign makes 10 runs here.
@@ -177,8 +178,11 @@ prove_upgrade_root() {
     node tests/engine/store/released/installed_recipe_test.mjs
 }
 
-prove_helm_releases() { program modules/devspace/test_modules_devspace '[.kubernetes]'; }
-prove_nomad() { offline env RUNBOOK_TEST_NOMAD=real build/tests/modules/nomad/test_modules_nomad '[cluster],[.nomad]' && run_files; }
+prove_nomad() {
+  offline env RUNBOOK_TEST_NOMAD=real build/tests/modules/nomad/test_modules_nomad '[cluster],[.nomad]' && run_files &&
+    offline env RUNBOOK_TEST_NOMAD=real RUNBOOK_TEST_NOMAD_PROGRAM=nomad-1.6 build/tests/modules/nomad/test_modules_nomad \
+      "A job is deployed*,A change that*,A plan reports*,A system job with*,Nomad's API and*"
+}
 prove_places() {
   for file in tests/engine/files/places_test.mjs tests/engine/files/unedited_test.mjs; do
     RUNBOOK_TEST_PLACES=docker node --test "$file" && RUNBOOK_TEST_PLACES=nomad on_nomad node --test "$file" || return
@@ -198,10 +202,6 @@ prove_resume_nomad() {
   for where in $(printf '%s\n' nomad to_nomad from_nomad | sample); do
     resume_tests "$where" on_nomad node --test --test-concurrency=1 || return
   done
-}
-prove_nomad_oldest() {
-  offline env RUNBOOK_TEST_NOMAD=real RUNBOOK_TEST_NOMAD_PROGRAM=nomad-1.6 build/tests/modules/nomad/test_modules_nomad \
-    "A job is deployed*,A change that*,A plan reports*,A system job with*,Nomad's API and*"
 }
 prove_nix() { program modules/nix/test_modules_nix '[.nix]' && run_files; }
 prove_sops() { offline build/tests/modules/sops/test_modules_sops '[.sops]' && run_files; }
