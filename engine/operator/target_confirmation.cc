@@ -85,7 +85,7 @@ Task<void> TargetConfirmation::prompt_once(const Scope& scope, SessionStop refus
     const OperatorDialog::Turn turn(dialog_, "", scope.cancel);
     Prompt prompt;
     prompt.lines = std::move(lines);
-    prompt.choices = {choice_of(PromptKey::yes, "does that now"),
+    prompt.choices = {choice_of(PromptKey::yes, "continues"),
                       choice_of(PromptKey::no, "stops, and prints the other choices")};
     const std::optional<std::string> key = co_await dialog_.prompt(prompt, turn.node());
     if (is_key(key, PromptKey::yes)) {

@@ -173,7 +173,9 @@ void EndingPrinter::print_results() {
 }
 
 std::string EndingPrinter::failure(const RunReport& ending) const {
-  if (!failure_.empty()) {
+  // The session that follows an answer can be rejected, and then records no event.
+  const bool is_outdated = is_question_ && ending.phase == RunPhase::running && ending.error;
+  if (!failure_.empty() && !is_outdated) {
     return failure_;
   }
   if (ending.error && is_stop_error(*ending.error) && !is_for_scripts) {

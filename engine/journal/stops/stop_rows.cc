@@ -167,8 +167,8 @@ constexpr auto kStopTable = std::to_array<StopRow>({
      .name = "untracked_files",
      .code = Code::run_outdated,
      .only_at_terminal = true,
-     .condition = "Another working directory has untracked files that the last session did not "
-                  "have, or uncommitted changes that a killed session may have made",
+     .condition = "Another working directory has untracked files, or "
+                  "uncommitted changes that a killed session may have made",
      .answers = {{{Remedy::other, "`git stash`"}, {Remedy::other, "`--accept-changes`"}}}},
     {.kind = StopKind::old_commit,
      .name = "old_commit",

@@ -41,7 +41,7 @@ std::string busy_steps(const RunState& state, Timestamp now) {
       text += ", waiting: " + one_line(step->waiting_for.text());
     }
   }
-  return text.empty() ? "between steps" : text;
+  return text.empty() ? "between steps, or waiting at a prompt" : text;
 }
 
 /// Returns the message of a recorded error, or an empty string.

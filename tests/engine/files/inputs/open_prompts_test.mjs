@@ -2,7 +2,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
+import { PtyRun } from '../../../support/pty_run.mjs';
 import { TerminalRun } from '../../../support/terminal_run.mjs';
+import { corrected } from './checkout.mjs';
 import { InputProject } from './project.mjs';
 
 const PLAN = "local text = step('plan', function() return fs.read 'conf' end)";
@@ -108,3 +110,14 @@ for (const [name, steps] of Object.entries(READERS)) {
     await (await keepsAfterEdit(t, 'a')).exits(0);
   });
 }
+
+test('a rejection after the answer is reported in place of the question', async (t) => {
+  const project = await corrected(t, PLAN);
+  const terminal = new PtyRun(['resume'], { cwd: project.root, env: project.env });
+  project.defer(() => terminal.close());
+  await terminal.waits();
+  await project.sh('git switch -qc other');
+  terminal.type('u');
+  assert.equal(await terminal.exitCode(), 12);
+  assert.match(terminal.output, /RB1235[^]*on the branch other[^]*--reuse plan/);
+});
