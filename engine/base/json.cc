@@ -17,9 +17,6 @@ namespace runbook {
 
 namespace {
 
-/// Deeper text would be parsed, but writing it again recurses.
-constexpr std::size_t kDeepest = 256;
-
 struct Position {
   std::size_t line = 1;
   std::size_t column = 1;
@@ -240,13 +237,13 @@ Json RawJson::parse() const {
 }
 
 Json parse_json(std::string_view text, std::string_view what) {
-  Builder builder(text, kDeepest);
+  Builder builder(text, kDeepestJson);
   Json::sax_parse(text, &builder);
   return builder.result(what);
 }
 
 Json parse_verbatim_json(std::string_view text, std::string_view what) {
-  Builder builder(text, kDeepest, true);
+  Builder builder(text, kDeepestJson, true);
   Json::sax_parse(text, &builder);
   return builder.result(what);
 }

@@ -23,6 +23,14 @@ std::size_t string_heap_bytes(std::string_view text) {
 
 }  // namespace
 
+void refuse_parsed_size(std::string_view what, std::size_t limit) {
+  refuse(
+      Code::out_of_memory,
+      fmt::format("{}: the parsed data needs more than {} MB (limits.memory)", what, limit >> 20),
+      "process the data with an external program, or raise the limit: recipe { limits = { "
+      "memory = '1GB' } }");
+}
+
 ParseBudget::ParseBudget(std::size_t limit, std::string_view what)
     : outer_(std::exchange(current_parse_budget(), this)), limit_(limit), what_(what) {}
 
@@ -65,11 +73,7 @@ void ParseBudget::charge_lookahead(std::size_t bytes) {
 
 void ParseBudget::check() const {
   if (used_ + lookahead_ > limit_) {
-    refuse(Code::out_of_memory,
-           fmt::format("{}: the parsed data needs more than {} MB (limits.memory)", what_,
-                       limit_ >> 20),
-           "process the data with an external program, or raise the limit: recipe { limits = { "
-           "memory = '1GB' } }");
+    refuse_parsed_size(what_, limit_);
   }
 }
 

@@ -11,6 +11,9 @@ namespace runbook {
 
 inline constexpr std::size_t kNoParseLimit = std::numeric_limits<std::size_t>::max();
 
+/// Throws Error(out_of_memory) for the input `what`.
+[[noreturn]] void refuse_parsed_size(std::string_view what, std::size_t limit);
+
 /// While it exists, the parsers on this thread charge their allocations to it, and throw
 /// Error(out_of_memory) when they exceed its limit. Without one, the static functions do nothing.
 /// REQUIRES: a coroutine does not suspend while it has one.

@@ -3,6 +3,7 @@
 // 0444 and no. The `encode` functions write it back without quotes. In a Json it is a binary value,
 // which only the json and yaml modules exchange with Lua (engine/lua/verbatim_fields.h).
 
+#include <cstddef>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,6 +20,9 @@ inline Json verbatim_scalar(std::string_view text) {
 inline std::string verbatim_text(const Json& scalar) {
   return {scalar.get_binary().begin(), scalar.get_binary().end()};
 }
+
+/// The nesting limit of JSON. Deeper text could be parsed, but writing it again recurses.
+inline constexpr std::size_t kDeepestJson = 256;
 
 /// These parse as parse_json(), parse_yaml() and parse_yaml_documents() do, but return verbatim
 /// scalars.

@@ -1,6 +1,6 @@
 # Lua itself: what needs neither steps nor the loop, and is tested without them.
 runbook_library(runbook_sandbox HOT
-  SOURCES base_functions.cc bigint.cc comments.cc declared_module.cc environment.cc error_value.cc lazy.cc lexer.cc library_search.cc
+  SOURCES base_functions.cc bigint.cc comments.cc declared_module.cc environment.cc error_value.cc json_reader.cc lazy.cc lexer.cc library_search.cc
           loader.cc markers.cc nulls.cc order.cc output_text.cc ref.cc required_sources.cc
           sandbox.cc source.cc state.cc syntax_hints.cc unknown.cc value_builder.cc values.cc watchdog.cc
           globals/global_names.cc
@@ -15,7 +15,7 @@ runbook_library(runbook_lua HOT
     calls/live_call.cc calls/secrets/made_secrets.cc calls/outcome.cc calls/secrets/outside.cc calls/passing.cc calls/permissions.cc
     calls/call_inputs.cc calls/primitive.cc calls/live_call_output.cc calls/output_feed.cc
     calls/call_description.cc calls/traced_calls.cc globals/globals.cc globals/step_arguments.cc
-    globals/step_globals.cc calls/store_reads.cc calls/file_recorder_checkout.cc
+    globals/step_globals.cc calls/store_reads.cc calls/direct_results.cc calls/file_recorder_checkout.cc
   COLD_SOURCES calls/secrets/plain_fields.cc calls/secrets/plain_hint.cc calls/secrets/secret_fields.cc calls/secrets/secret_numbers.cc calls/unusable.cc
     session_end.cc calls/secrets/kept_fingerprints.cc calls/secrets/kept_secrets.cc calls/recorded_intents.cc
     calls/live_call_payments.cc calls/secrets/short_secrets.cc

@@ -29,8 +29,18 @@ class LuaJitAllocator {
     }
     return std::realloc(block, new_size);
 #else
+    // A large block may have a mapping of its own, which the arena does not release.
+    constexpr std::size_t kLargestInArena = 224;
+    if (is_ending_ && new_size == 0 && old_size <= kLargestInArena) {
+      return nullptr;
+    }
     return reallocate_(arena_, block, old_size, new_size);
 #endif
+  }
+
+  /// From now on, small blocks are not freed one by one, but all at once by the destructor.
+  void prepare_end() {
+    is_ending_ = true;
   }
 
  private:
@@ -38,6 +48,7 @@ class LuaJitAllocator {
   std::unique_ptr<lua_State, decltype(&lua_close)> owner_{luaL_newstate(), lua_close};
   lua_Alloc reallocate_ = nullptr;
   void* arena_ = nullptr;
+  bool is_ending_ = false;
 };
 
 }  // namespace runbook::lua

@@ -105,6 +105,24 @@ void drop_null_field(lua_State* L, int table, int key) {
   }
 }
 
+bool drop_assigned_null_fields(lua_State* L) {
+  const int table = lua_gettop(L);
+  bool has_null = false;
+  if (push_null_fields(L, table)) {
+    for (lua_pushnil(L); lua_next(L, table + 1) != 0; lua_pop(L, 2)) {
+      lua_pushvalue(L, table + 2);
+      lua_rawget(L, table);
+      if (lua_isnil(L, -1)) {
+        has_null = true;
+      } else {
+        drop_null_field(L, table, table + 2);
+      }
+    }
+  }
+  lua_settop(L, table);
+  return has_null;
+}
+
 bool push_null_fields(lua_State* L, int index) {
   index = absolute(L, index);
   push_slot(L, kNullFields);

@@ -13,6 +13,9 @@ namespace runbook::lua {
 void add_null_field(lua_State* L);
 /// Notes that the field is null no longer. `key` is the index of its key, and not negative.
 void drop_null_field(lua_State* L, int table, int key);
+/// Does so for each field that the table on top also has a value for, because JSON named it again.
+/// Returns whether a null field remains.
+bool drop_assigned_null_fields(lua_State* L);
 /// Pushes a table whose keys are the null fields of the one at `index`. Returns false, and pushes
 /// nothing, if it has none. A key that the table itself has was assigned since.
 bool push_null_fields(lua_State* L, int index);

@@ -4,12 +4,15 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <exception>
 #include <memory>
+#include <utility>
 
 #include <luajit-2.1/lua.hpp>
 #include <luajit-2.1/luajit.h>
 
 #include "engine/base/duration.h"
+#include "engine/base/parse_budget.h"
 #include "engine/lua/bigint.h"
 #include "engine/lua/call_hints.h"
 #include "engine/lua/error_value.h"
@@ -17,6 +20,7 @@
 #include "engine/lua/luajit_allocator.h"
 #include "engine/lua/nulls.h"
 #include "engine/lua/output_text.h"
+#include "engine/lua/parsed_value.h"
 #include "engine/lua/registry.h"
 #include "engine/lua/sandbox.h"
 #include "engine/lua/source.h"
@@ -37,6 +41,8 @@ struct LuaHeap {
   State& state;
   LuaJitAllocator blocks;
   bool is_collector_stopped = false;
+  bool is_parsing = false;  ///< in push_parsed_value()
+  std::size_t exceeded_limit = 0;
 };
 
 LuaHeap* lua_heap_of(lua_State* L) {
@@ -82,7 +88,66 @@ std::string traceback_of(lua_State* main, lua_State* thread) {
   return text;
 }
 
+struct ParsedValue {
+  const std::function<void()>& push;
+  std::exception_ptr failure{};
+};
+
+int push_parsed_value_protected(lua_State* L) {
+  auto& value = *static_cast<ParsedValue*>(lua_touserdata(L, 1));
+  lua_settop(L, 0);
+  try {
+    value.push();
+  } catch (const std::exception&) {  // never (...): that would catch Lua's own errors
+    value.failure = std::current_exception();
+    return 0;
+  }
+  return std::min(lua_gettop(L), 1);
+}
+
 }  // namespace
+
+// Parsing leaves no garbage, so collections would only mark the growing value again and again. If
+// the text is large in relation to the heap, one collection in advance replaces them.
+bool push_parsed_value(lua_State* L, std::size_t text_size, std::string_view what,
+                       const std::function<void()>& push) {
+  LuaHeap& heap = *lua_heap_of(L);
+  const bool is_large = text_size > std::max(heap.state.memory_used() / 8, kBytesBeforeCollection);
+  ParsedValue value{push};
+  const int top = lua_gettop(L);
+  lua_pushcfunction(L, push_parsed_value_protected);
+  lua_pushlightuserdata(L, &value);
+  if (is_large) {
+    lua_gc(L, LUA_GCCOLLECT, 0);
+    lua_gc(L, LUA_GCSTOP, 0);
+    heap.is_collector_stopped = false;  // or allocate() would restart it
+  }
+  heap.is_parsing = true;
+  const int status = lua_pcall(L, 1, LUA_MULTRET, 0);
+  heap.is_parsing = false;
+  if (status == 0 && lua_gettop(L) > top) {
+    if (is_large) {
+      lua_gc(L, LUA_GCRESTART, -1);  // as if a collection had just ended
+    }
+    return true;
+  }
+  const std::string problem = status == 0 ? "" : text_at(L, -1);
+  lua_settop(L, top);
+  if (is_large || status != 0) {
+    lua_gc(L, LUA_GCCOLLECT, 0);  // also restarts the collector
+  }
+  if (value.failure) {
+    std::rethrow_exception(value.failure);
+  }
+  if (status == LUA_ERRMEM && heap.exceeded_limit > 0) {
+    refuse_parsed_size(what, std::exchange(heap.exceeded_limit, 0));
+  }
+  if (status != 0) {
+    refuse(status == LUA_ERRMEM ? Code::out_of_memory : Code::lua_error,
+           fmt::format("{}: {}", what, problem));
+  }
+  return false;
+}
 
 State::State(Limits limits, Hooks hooks)
     : hooks_(std::move(hooks)),
@@ -114,6 +179,7 @@ State::State(Limits limits, Hooks hooks)
 State::~State() {
   watchdog_.reset();
   const std::unique_ptr<LuaHeap> heap(lua_heap_of(L_));
+  heap->blocks.prepare_end();
   lua_close(L_);
 }
 
@@ -128,8 +194,12 @@ void* State::allocate(void* self, void* block, std::size_t old_size, std::size_t
     state.used_ -= old_size;
     return heap.blocks.resize(block, old_size, 0);
   }
-  if (state.inside_ && new_size > old_size &&
+  if ((state.inside_ || heap.is_parsing) && new_size > old_size &&
       state.used_ + (new_size - old_size) > state.memory_limit_) {
+    if (heap.is_parsing) {
+      heap.exceeded_limit = state.memory_limit_;
+      return nullptr;
+    }
     state.refused_ = true;
     // Now, because afterwards LuaJIT no longer knows the line. Only reads frames.
     state.refused_at_ = where(state.running_);

@@ -2,11 +2,15 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstdint>
+#include <utility>
 
 #include "engine/base/error.h"
+#include "engine/base/formats/packed_rows.h"
 #include "engine/base/verbatim_scalar.h"
 #include "engine/lua/bigint.h"
+#include "engine/lua/json_reader.h"
 #include "engine/lua/named_list.h"
 #include "engine/lua/nulls.h"
 #include "engine/lua/output_text.h"
@@ -60,13 +64,17 @@ void ValueBuilder::walk(const Json& value) {
       number_integer(value.get<std::int64_t>());
       break;
     case Json::value_t::number_unsigned:
-      number_unsigned(value.get<std::uint64_t>());
+      if (value.get<std::uint64_t>() > std::uint64_t{kLargestInteger}) {
+        verbatim(value.dump());
+      } else {
+        number_integer(value.get<std::int64_t>());
+      }
       break;
     case Json::value_t::number_float:
-      number_float(value.get<double>(), ".");
+      number_float(value.get<double>());
       break;
     case Json::value_t::binary:
-      add_verbatim(verbatim_text(value));
+      verbatim(verbatim_text(value));
       break;
     case Json::value_t::null:
     case Json::value_t::discarded:
@@ -76,84 +84,91 @@ void ValueBuilder::walk(const Json& value) {
 }
 
 void ValueBuilder::parse(std::string_view text) {
-  if (!Json::sax_parse(text.begin(), text.end(), this)) {
-    refuse("the parser stopped");
+  // open() reports excessive nesting first.
+  if (const std::optional<std::size_t> wrong = read_json(text, kDeepestReceived + 1, *this)) {
+    refuse(fmt::format("at byte {}", *wrong + 1));
   }
 }
 
-bool ValueBuilder::null() {
+void ValueBuilder::unpack(std::string_view packed) {
+  PackedRows rows(packed);
+  const std::vector<std::string_view>& names = rows.names();
+  const int columns = static_cast<int>(names.size());
+  lua_createtable(L_, columns, 0);
+  const int keys = lua_gettop(L_);
+  for (int column = 1; const std::string_view name : names) {
+    push_view(L_, name);
+    lua_rawseti(L_, keys, column++);
+  }
+  const bool is_output =
+      std::ranges::count(names, "stdout") > 0 && std::ranges::count(names, "stderr") > 0;
+  start_array();
+  while (!rows.at_end()) {
+    start_object(names.size());
+    open_.back().has_stdout = open_.back().has_stderr = is_output;
+    for (int column = 1; column <= columns; ++column) {
+      lua_rawgeti(L_, keys, column);
+      push_view(L_, rows.next_cell());
+      lua_rawset(L_, -3);
+    }
+    end_object();
+  }
+  end_array();
+  lua_remove(L_, keys);
+}
+
+void ValueBuilder::null() {
   if (!open_.empty() && open_.back().kind == Kind::object) {
     open_.back().has_nulls = true;
+    ++open_.back().count;
     add_null_field(L_);
-    return true;
+    return;
   }
   push_null(L_);
   add();
-  return true;
 }
 
-bool ValueBuilder::boolean(bool value) {
+void ValueBuilder::boolean(bool value) {
   lua_pushboolean(L_, value ? 1 : 0);
   add();
-  return true;
 }
 
-bool ValueBuilder::number_integer(std::int64_t value) {
+void ValueBuilder::number_integer(std::int64_t value) {
   if (value < -kLargestInteger || value > kLargestInteger) {
-    add_verbatim(std::to_string(value));
+    verbatim(std::to_string(value));
   } else {
     lua_pushnumber(L_, static_cast<lua_Number>(value));
     add();
   }
-  return true;
 }
 
-bool ValueBuilder::number_unsigned(std::uint64_t value) {
-  if (value > std::uint64_t{kLargestInteger}) {
-    add_verbatim(std::to_string(value));
-  } else {
-    lua_pushnumber(L_, static_cast<lua_Number>(value));
-    add();
-  }
-  return true;
-}
-
-// An integer of more than 64 bits arrives here, its digits in `text`.
-bool ValueBuilder::number_float(double value, const std::string& text) {
-  if (text.find_first_of(".eE") == std::string::npos) {
-    push_view(L_, text);
-  } else {
-    lua_pushnumber(L_, value);
-  }
+void ValueBuilder::number_float(double value) {
+  lua_pushnumber(L_, value);
   add();
-  return true;
 }
 
-bool ValueBuilder::string(std::string_view value) {
+void ValueBuilder::string(std::string_view value) {
   if (!open_.empty() && (open_.back().kind == Kind::bigint || open_.back().kind == Kind::secret)) {
     open_.back().text = value;
-    return true;
+    return;
+  }
+  if (!open_.empty() && open_.back().has_verbatim && open_.back().kind == Kind::object) {
+    forget_verbatim_field(L_);  // JSON may name a field twice
   }
   push_view(L_, value);
   add();
-  return true;
 }
 
-bool ValueBuilder::binary(const Json::binary_t&) {
-  return null();
-}  // JSON text has none
-
-bool ValueBuilder::start_object(std::size_t size) {
+void ValueBuilder::start_object(std::optional<std::size_t> size) {
   open(Kind::object, size);
-  return true;
 }
 
-bool ValueBuilder::key(std::string_view name) {
+void ValueBuilder::key(std::string_view name) {
   if (form_ == Form::stored && name.starts_with('$')) {
     Frame& frame = open_.back();
     if (name == "$bigint" || name == "$secret") {
       frame.kind = name == "$bigint" ? Kind::bigint : Kind::secret;
-      return true;
+      return;
     }
     if (name == kUnknownTag && State::of(L_).hooks().guess_used) {
       frame.is_unknown = true;
@@ -161,14 +176,15 @@ bool ValueBuilder::key(std::string_view name) {
     frame.is_named_list = name == kNamedListTag;
     name.remove_prefix(name.starts_with("$$") ? 1 : 0);
   }
-  open_.back().streams += name == "stdout" || name == "stderr" ? 1 : 0;
+  open_.back().has_stdout |= name == "stdout";
+  open_.back().has_stderr |= name == "stderr";
   push_view(L_, name);
-  return true;
 }
 
-bool ValueBuilder::end_object() {
-  const Frame frame = std::move(open_.back());
-  open_.pop_back();
+void ValueBuilder::end_object() {
+  const Frame frame = close();
+  const bool is_output = frame.has_stdout && frame.has_stderr;
+  const bool has_nulls = frame.has_nulls && drop_assigned_null_fields(L_);
   if (frame.kind != Kind::object) {
     lua_pop(L_, 1);  // the table that turned out to be a tag
     if (frame.kind == Kind::bigint) {
@@ -183,15 +199,14 @@ bool ValueBuilder::end_object() {
     }
   } else if (frame.is_unknown) {
     make_unknown(L_);
-  } else if (frame.streams == 2 || frame.has_nulls) {
-    push_slot(L_, frame.streams == 2 ? kOutputMetatable : kNullsMetatable);
+  } else if (is_output || has_nulls) {
+    push_slot(L_, is_output ? kOutputMetatable : kNullsMetatable);
     lua_setmetatable(L_, -2);
-    if (frame.streams == 2) {
+    if (is_output) {
       watch_output(L_, -1);
     }
   }
   add();
-  return true;
 }
 
 /// Only what we write ourselves: equal bigints have equal text, for fingerprints and comparisons.
@@ -208,44 +223,49 @@ void ValueBuilder::push_stored_bigint(const std::string& text) {
   push_bigint(L_, value);
 }
 
-bool ValueBuilder::start_array(std::size_t size) {
+void ValueBuilder::start_array(std::optional<std::size_t> size) {
   open(Kind::array, size);
-  return true;
 }
 
-bool ValueBuilder::end_array() {
+void ValueBuilder::end_array() {
   push_slot(L_, kArrayMetatable);
   lua_setmetatable(L_, -2);
-  open_.pop_back();
+  close();
   add();
-  return true;
 }
 
-bool ValueBuilder::parse_error(std::size_t position, const std::string&,
-                               const nlohmann::detail::exception&) {
-  refuse(fmt::format("at byte {}", position));
-}
-
-void ValueBuilder::open(Kind kind, std::size_t size) {
+void ValueBuilder::open(Kind kind, std::optional<std::size_t> size) {
   if (open_.size() >= kDeepestReceived) {
     refuse(fmt::format("it is nested more than {} levels deep", kDeepestReceived));
   }
   luaL_checkstack(L_, 6, "value");
+  if (previous_counts_.size() == open_.size()) {
+    previous_counts_.push_back(0);
+  }
   if (into_ > 0 && open_.empty()) {
     lua_pushvalue(L_, into_);
   } else {
-    // The parser does not know sizes: it says the largest number.
-    const int room = static_cast<int>(size > 10'000 ? 0 : size);
+    constexpr int kLargestGuess = 64;
+    const int room =
+        size ? static_cast<int>(*size) : std::min(previous_counts_[open_.size()], kLargestGuess);
     lua_createtable(L_, kind == Kind::array ? room : 0, kind == Kind::array ? 0 : room);
   }
   open_.push_back({.kind = kind});
 }
 
+ValueBuilder::Frame ValueBuilder::close() {
+  Frame frame = std::move(open_.back());
+  open_.pop_back();
+  previous_counts_[open_.size()] = frame.count;
+  return frame;
+}
+
 // Only pure functions return the plain form. A recorded value must encode as it did in earlier
 // sessions, because the text may be an argument of a once call.
-void ValueBuilder::add_verbatim(std::string_view text) {
+void ValueBuilder::verbatim(std::string_view text) {
   push_view(L_, text);
   if (form_ == Form::plain && !open_.empty()) {
+    open_.back().has_verbatim = true;
     note_verbatim_field(L_, open_.back().kind == Kind::array);
   }
   add();
@@ -260,6 +280,7 @@ void ValueBuilder::add() {
     lua_rawseti(L_, -2, ++frame.count);
   } else if (frame.kind == Kind::object) {
     lua_rawset(L_, -3);
+    ++frame.count;
   } else {
     refuse("a tag does not contain a string");
   }

@@ -1,7 +1,10 @@
 #pragma once
-// Builds a Lua value from the pieces of JSON: a DOM or, without one, the parser's events. Internal
+// Builds a Lua value from the pieces of JSON: a tree, or the events of json_reader.h. Internal
 // to engine/lua.
 
+#include <cstddef>
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -11,7 +14,7 @@
 
 namespace runbook::lua {
 
-/// nlohmann's json_sax_t for one value, on the Lua stack at the end. Events return true, or throw.
+/// Builds one value, and leaves it on the Lua stack.
 class ValueBuilder {
  public:
   /// `into` > 0: the outermost object's fields go into the table at this absolute index.
@@ -22,36 +25,39 @@ class ValueBuilder {
   /// Builds the value of a JSON text. If it is none, puts the stack back and throws
   /// Error(journal_corrupt), for Form::plain Error(json_invalid).
   void parse(std::string_view text);
+  /// Builds the list of rows in a packed table (engine/base/formats/packed_rows.h).
+  void unpack(std::string_view packed);
 
-  bool null();
-  bool boolean(bool value);
-  bool number_integer(std::int64_t value);
-  bool number_unsigned(std::uint64_t value);
-  bool number_float(double value, const std::string& text);
-  bool string(std::string_view value);
-  bool binary(const Json::binary_t& value);
-  bool start_object(std::size_t size);
-  bool key(std::string_view name);
-  bool end_object();
-  bool start_array(std::size_t size);
-  bool end_array();
-  bool parse_error(std::size_t position, const std::string& token,
-                   const nlohmann::detail::exception& error);
+  void null();
+  void boolean(bool value);
+  void number_integer(std::int64_t value);
+  void number_float(double value);
+  /// A scalar that is a string in Lua, but was written without quotes.
+  void verbatim(std::string_view text);
+  void string(std::string_view value);
+  /// Without a size, a table gets room for as many items as the previous one at its depth.
+  void start_object(std::optional<std::size_t> size = std::nullopt);
+  void key(std::string_view name);
+  void end_object();
+  void start_array(std::optional<std::size_t> size = std::nullopt);
+  void end_array();
 
  private:
   enum class Kind { object, array, bigint, secret };
   struct Frame {
     Kind kind;
     int count = 0;
-    int streams = 0;  ///< has stdout, stderr: a command printed them
+    bool has_stdout = false;  ///< with `has_stderr`: a command printed them
+    bool has_stderr = false;
+    bool has_verbatim = false;
     bool has_nulls = false;
     bool is_named_list = false;  ///< named_list.h
     bool is_unknown = false;     ///< unknown.h
     std::string text;            ///< what a tag holds
   };
-  void open(Kind kind, std::size_t size);
+  void open(Kind kind, std::optional<std::size_t> size);
+  Frame close();
   void push_stored_bigint(const std::string& text);
-  void add_verbatim(std::string_view text);
   void add();  ///< puts the value on top into what is open
   [[noreturn]] void refuse(const std::string& why);
 
@@ -60,6 +66,7 @@ class ValueBuilder {
   int into_;
   int base_;
   std::vector<Frame> open_;
+  std::vector<int> previous_counts_;  ///< by depth
 };
 
 }  // namespace runbook::lua

@@ -119,6 +119,20 @@ void note_verbatim_field(lua_State* L, bool is_list) {
   lua_pop(L, 1);
 }
 
+void forget_verbatim_field(lua_State* L) {
+  luaL_checkstack(L, 6, "value");
+  const int key = lua_gettop(L);
+  push_verbatim_record(L, key - 1);
+  lua_pushvalue(L, key);
+  lua_rawget(L, key + 1);
+  if (!lua_isnil(L, -1)) {
+    lua_pushvalue(L, key);
+    lua_pushnil(L);
+    lua_rawset(L, key + 1);
+  }
+  lua_settop(L, key);
+}
+
 void restore_verbatim_fields(lua_State* L, int index, Json& value) {
   index = absolute(L, index);
   luaL_checkstack(L, 2, "value");

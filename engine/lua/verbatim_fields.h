@@ -12,6 +12,8 @@ namespace runbook::lua {
 /// Notes the string on top of the stack. Below it are its table and, unless that is a list, its
 /// key.
 void note_verbatim_field(lua_State* L, bool is_list);
+/// Withdraws the note for the key on top of the stack. Below it is its table.
+void forget_verbatim_field(lua_State* L);
 
 /// Replaces the unchanged noted strings in `value` with verbatim scalars. REQUIRES: `value` is the
 /// plain form of the Lua value at `index`.

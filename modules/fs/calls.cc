@@ -156,10 +156,10 @@ Task<Json> csv(Call& call) {
     refuse(Code::option_invalid, "fs.csv: separator must be a single character");
   }
   return inspect(call, [path = call.text("path"), limit = parse_limit(call),
-                        separator](const files::Overlay* overlay) {
+                        may_pack = !call.keeps(), separator](const files::Overlay* overlay) {
     const ParseBudget budget(limit, path);
     return parse_csv(clean_text(content_of(overlay, path), path), path,
-                     separator.empty() ? '\0' : separator.front());
+                     separator.empty() ? '\0' : separator.front(), may_pack);
   });
 }
 

@@ -9,9 +9,9 @@ const header = (columns) => `${Array.from({ length: columns }, (_, i) => `c${i}`
 const list = () => `[${'1,'.repeat(COUNT - 1)}1]`;
 const lines = (options) => `#process.run { 'cat', 'input.json', decode = 'lines', quiet = true, ${options} }.value`;
 
-/** The input, Lua that reads it, the result, and a Lua memory limit if the default is too low. */
+/** The input, Lua that reads it, and the result. */
 const READERS = {
-  'fs.csv of 10 columns': { input: () => header(10) + `${'1,'.repeat(9)}1\n`.repeat(COUNT / 10), lua: `#fs.csv 'input.json'`, result: COUNT / 10, memory: '400MB' },
+  'fs.csv of 10 columns': { input: () => header(10) + `${'1,'.repeat(9)}1\n`.repeat(COUNT / 10), lua: `#fs.csv 'input.json'`, result: COUNT / 10 },
   'fs.rows': { input: () => `${'1 '.repeat(9)}1\n`.repeat(COUNT / 10), lua: `#fs.rows 'input.json'`, result: COUNT / 10 },
   'yaml.decode': { input: list, lua: `#yaml.decode(fs.read 'input.json')` },
   "decode = 'lines' of a read": { input: () => '1\n'.repeat(COUNT), lua: lines('reads = true') },
@@ -46,9 +46,9 @@ async function assertRejected(project, ...args) {
   assert.match(output, /RB0305.*the parsed data needs more than \d+ MB/s);
 }
 
-for (const [name, { input, lua, result = COUNT, args = [], memory }] of Object.entries(READERS)) {
+for (const [name, { input, lua, result = COUNT, args = [] }] of Object.entries(READERS)) {
   test(`${name} succeeds within 512 MB`, async (t) => {
-    const project = readerProject(t, input(), lua, memory);
+    const project = readerProject(t, input(), lua);
     const { code, output } = await capped(project, 'run', 'r.lua', ...args);
     assert.equal(code, 0, output);
     assert.equal(project.read('result'), String(result));
@@ -68,8 +68,9 @@ test('each parser observes the memory limit', async (t) => {
   const items = `[${'"a",'.repeat(150_000)}"a"]`;
   for (const [input, lua] of [
     [header(8) + 'a,b,c,d,e,f,g,h\n'.repeat(8000), `#fs.csv 'input.json'`],
+    [header(8) + 'a,b,c,d,e,f,g,h\n'.repeat(80_000), `#fs.csv 'input.json'`],
     ['a b c d e f g h\n'.repeat(16_000), `#fs.rows 'input.json'`],
-    [items, `#json.decode(fs.read 'input.json')`],
+    [`[${'{},'.repeat(150_000)}1]`, `#json.decode(fs.read 'input.json')`],
     [items, `#yaml.decode(fs.read 'input.json')`],
     [`a = ${items}`, `#toml.decode(fs.read 'input.json').a`],
     ['a\n'.repeat(150_000), lines('reads = true')],

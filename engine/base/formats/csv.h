@@ -15,6 +15,9 @@ namespace runbook {
 /// Throws Error(encoding_invalid), which names `what` and the line, unless there is a header and
 /// every row fits it. Without a `separator`, a header must not contain a number or an address, or
 /// start as a comment does. REQUIRES: clean_text().
-Json parse_csv(std::string_view text, std::string_view what, char separator = 0);
+///
+/// With `may_pack`, a large table is returned as one string: see packed_rows.h.
+Json parse_csv(std::string_view text, std::string_view what, char separator = 0,
+               bool may_pack = false);
 
 }  // namespace runbook

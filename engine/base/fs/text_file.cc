@@ -16,7 +16,7 @@ namespace runbook {
 
 namespace {
 
-[[noreturn]] void refuse_text(std::string_view what, std::string_view problem) {
+[[noreturn]] void refuse_text_file(std::string_view what, std::string_view problem) {
   refuse(Code::encoding_invalid, fmt::format("{}: {}", what, problem), {}, {{"reason", problem}});
 }
 
@@ -25,7 +25,7 @@ std::string from_utf16(std::string bytes, std::string_view what) {
   std::string text(bytes.size() / 2 * 3, '\0');
   iconv_t converter = ::iconv_open("UTF-8", "UTF-16");
   if (reinterpret_cast<std::intptr_t>(converter) == -1) {
-    refuse_text(what, "this system's iconv cannot convert UTF-16; save the file as UTF-8");
+    refuse_text_file(what, "this system's iconv cannot convert UTF-16; save the file as UTF-8");
   }
   char* input = bytes.data();
   char* output = text.data();
@@ -34,9 +34,10 @@ std::string from_utf16(std::string bytes, std::string_view what) {
   ::iconv(converter, &input, &unread, &output, &unused);
   ::iconv_close(converter);
   if (unread != 0) {
-    refuse_text(what,
-                "starts with a UTF-16 byte-order mark, but is not valid UTF-16; save the file as "
-                "UTF-8");
+    refuse_text_file(
+        what,
+        "starts with a UTF-16 byte-order mark, but is not valid UTF-16; save the file as "
+        "UTF-8");
   }
   text.resize(text.size() - unused);
   return text;
@@ -70,8 +71,8 @@ void unify_line_ends(std::string& text) {
   if (text.find('\n') == std::string::npos) {
     std::ranges::replace(text, '\r', '\n');
   }
-  std::size_t kept = 0;
-  for (std::size_t at = 0; at < text.size(); ++at) {
+  std::size_t kept = std::min(text.find('\r'), text.size());
+  for (std::size_t at = kept; at < text.size(); ++at) {
     if (text[at] != '\r' || at + 1 == text.size() || text[at + 1] != '\n') {
       text[kept++] = text[at];
     }
@@ -84,7 +85,7 @@ void unify_line_ends(std::string& text) {
 std::string decoded_text(std::string bytes, std::string_view what) {
   std::string text = unmarked(std::move(bytes), what);
   if (const std::string problem = problem_of(text); !problem.empty()) {
-    refuse_text(what, problem);
+    refuse_text_file(what, problem);
   }
   return text;
 }

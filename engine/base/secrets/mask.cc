@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstring>
 #include <sstream>
 
 #include "engine/base/error.h"
@@ -84,7 +85,9 @@ void reject_masked_fields(const std::vector<std::string>& fields, const std::str
 
 bool contains_mask(std::string_view text) {
   return std::ranges::any_of(kMaskForms, [text](std::string_view form) {
-    return text.find(form) != std::string_view::npos;
+    // Unlike find(), memmem does not stop at each occurrence of the first letter.
+    return text.size() >= form.size() &&
+           ::memmem(text.data(), text.size(), form.data(), form.size()) != nullptr;
   });
 }
 

@@ -1,6 +1,7 @@
 #include "engine/base/text/utf8.h"
 
 #include <array>
+#include <cstring>
 
 #include <utf8proc.h>
 
@@ -9,6 +10,13 @@ namespace runbook {
 std::size_t invalid_utf8(std::string_view text) {
   const auto* bytes = reinterpret_cast<const utf8proc_uint8_t*>(text.data());
   for (std::size_t i = 0; i < text.size();) {
+    if (std::uint64_t word = 0; text.size() - i >= sizeof word) {
+      std::memcpy(&word, bytes + i, sizeof word);
+      if ((word & 0x8080'8080'8080'8080U) == 0) {
+        i += sizeof word;
+        continue;
+      }
+    }
     const auto left = static_cast<utf8proc_ssize_t>(text.size() - i);
     utf8proc_int32_t code_point = 0;
     // Output is mostly ASCII, and a call for each byte would take more than three times as long.

@@ -12,6 +12,7 @@
 #include "engine/lua/calls/call_answers.h"
 #include "engine/lua/calls/call_inputs.h"
 #include "engine/lua/calls/call_stack.h"
+#include "engine/lua/calls/direct_results.h"
 #include "engine/lua/calls/effect_calls.h"
 #include "engine/lua/calls/live_call.h"
 #include "engine/lua/calls/output_feed.h"
@@ -250,8 +251,10 @@ int Adapter::Impl::invoke(lua_State* L, const Primitive& primitive) {
         throw *refused;
       }
       const Watchdog::InPrimitive running(primitive.name.c_str());
-      push_result(state, compute(scheduler.scope(), function, options),
-                  function.tagged ? Form::stored : Form::plain);
+      if (!push_decoded_json(state, session.vault, primitive, options)) {
+        push_result(state, compute(scheduler.scope(), function, options),
+                    function.tagged ? Form::stored : Form::plain);
+      }
       return 1;
     });
   }
@@ -275,6 +278,9 @@ int Adapter::Impl::await_call(lua_State* L, const Primitive& primitive, Json opt
        options = std::move(options)](Scope& scope) mutable -> Task<Scheduler::Push> {
         const std::shared_ptr<OutputSource> output = caller.output;
         Json result = co_await wait_for(scope, primitive, std::move(options), std::move(caller));
+        if (Scheduler::Push rows = take_packed_rows(scheduler.state().main(), primitive, result)) {
+          co_return rows;
+        }
         co_return [this, &scope, is_take, output, result = std::move(result)](lua_State* state) {
           if (is_take) {
             lua_pushboolean(state, 1);

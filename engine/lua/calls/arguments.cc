@@ -217,7 +217,7 @@ void require_usable_in_plan(const std::string& name, const Option& option, const
   }
 }
 
-void place_positional(const std::string& name, const Function& function, const Json& positional,
+void place_positional(const std::string& name, const Function& function, Json& positional,
                       Json& given) {
   std::size_t next = 0;
   for (const Option& option : function.options) {
@@ -225,7 +225,7 @@ void place_positional(const std::string& name, const Function& function, const J
       continue;
     }
     if (!positional[next].is_null()) {
-      given[std::string(option.name)] = positional[next];
+      given[std::string(option.name)] = std::move(positional[next]);
     }
     ++next;
   }
@@ -240,10 +240,9 @@ void place_positional(const std::string& name, const Function& function, const J
 
 }  // namespace
 
-Json check_arguments(const std::string& qualified_name, const Function& function,
-                     const Json& positional, const Json& table, const std::filesystem::path& root,
-                     bool is_dry_run) {
-  Json given = table.is_object() ? table : Json::object();
+Json check_arguments(const std::string& qualified_name, const Function& function, Json positional,
+                     Json table, const std::filesystem::path& root, bool is_dry_run) {
+  Json given = table.is_object() ? std::move(table) : Json::object();
   place_positional(qualified_name, function, positional, given);
   Json checked = Json::object();
   for (auto& [key, value] : given.items()) {

@@ -16,9 +16,8 @@ namespace runbook::lua {
 /// Error(option_invalid), effect none, which name the function and the option. In a dry run,
 /// a number or a duration may be kUnknownText; another option that cannot hold it abandons the
 /// step.
-Json check_arguments(const std::string& qualified_name, const Function& function,
-                     const Json& positional, const Json& table, const std::filesystem::path& root,
-                     bool is_dry_run = false);
+Json check_arguments(const std::string& qualified_name, const Function& function, Json positional,
+                     Json table, const std::filesystem::path& root, bool is_dry_run = false);
 
 /// Throws Error(option_invalid) if a checked path starts with a secret that is an absolute path.
 /// Its placeholder looked relative, so the call would use a file below `root` instead.

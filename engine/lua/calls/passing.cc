@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <utility>
 
 #include <lua.hpp>
 
@@ -154,7 +155,8 @@ Json read_arguments(lua_State* L, const std::string& name, const Function& funct
       positional.insert(positional.end(), list.begin(), list.end());
     }
   }
-  return check_arguments(name, function, positional, table, root, has_unknown_values(L));
+  return check_arguments(name, function, std::move(positional), std::move(table), root,
+                         has_unknown_values(L));
 }
 
 }  // namespace runbook::lua
