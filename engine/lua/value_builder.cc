@@ -86,7 +86,7 @@ void ValueBuilder::walk(const Json& value) {
 void ValueBuilder::parse(std::string_view text) {
   // open() reports excessive nesting first.
   if (const std::optional<std::size_t> wrong = read_json(text, kDeepestReceived + 1, *this)) {
-    refuse(fmt::format("at byte {}", *wrong + 1));
+    refuse(fmt::format("at byte {}", *wrong));
   }
 }
 

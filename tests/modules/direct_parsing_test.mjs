@@ -20,7 +20,7 @@ const DOCUMENTS = [
   '[0,-0,-0.0,1e2,1E+2,1.5e-3,1e-400,4.9e-324,1.7976931348623157e308]', '1e309', `1${'0'.repeat(309)}`,
   ' [ [ ] , { } , null , [ null ] , true , false ]\r\n\t', 'null', '"\\"\\\\\\/\\b\\f\\n\\r\\t\\u0000\\u00e4\\ud83d\\uDE00ä\x7f"',
   '"\\ud83d"', '"\\ude00"', '"\\ud83d\\u0041"', '"\\u+123"', '{"\\n":{"a\\tb":"c\\td"}}',
-  ...[256, 257].map((depth) => `${'['.repeat(depth)}${']'.repeat(depth)}`),
+  ...[255, 256].map((depth) => `${'['.repeat(depth)}${']'.repeat(depth)}`),
 ];
 
 /** The text with each character in turn deleted, or replaced by one that matters to the grammar. */
@@ -31,15 +31,17 @@ function* variants(text) {
   }
 }
 
-test('json.decode reads valid and damaged texts as the JSON library does', async (t) => {
-  const project = new Project(t);
+test('json.decode reads valid and damaged texts as it does with a tree', async (t) => {
+  const project = new Project(t, { TOKEN });
   const texts = DOCUMENTS.flatMap((text) => [...variants(text)]);
   project.write('texts.json', JSON.stringify(texts));
-  // Only the library accepts a byte-order mark. It shifts the columns in errors.
+  // A text with a secret goes through a tree.
   const differing = await resultOf(project, `
-    local function shown(text)
-      local ok, value = pcall(json.decode, text)
+    local token = secret('token', { env = 'TOKEN' })
+    local function shown(text, first)
+      local ok, value = pcall(json.decode, '{"first":"' .. first .. '","second":' .. text .. '}')
       if not ok then return value.code end
+      value = value.second
       local is_shallow, encoded = pcall(json.encode, { value })
       if type(value) ~= 'table' or not is_shallow then return type(value) .. tostring(is_shallow and encoded) end
       local is_negative = type(value[2]) == 'number' and 1 / value[2] < 0
@@ -48,7 +50,7 @@ test('json.decode reads valid and damaged texts as the JSON library does', async
     end
     local differing = data.array()
     for _, text in ipairs(json.decode(fs.read 'texts.json')) do
-      if shown(text) ~= shown('\\239\\187\\191' .. text) then table.insert(differing, text) end
+      if shown(text, 'plain') ~= shown(text, token) then table.insert(differing, text) end
     end
     return differing`);
   assert.deepEqual(differing, []);
