@@ -63,9 +63,8 @@ std::uint32_t record_begin(Session& session, const std::string& path, const Step
 
 RawJson record_result(Session& session, const std::string& path, std::uint32_t number,
                       Json result) {
-  constexpr std::size_t kLargest = std::size_t{1} << 20;
   RawJson value = RawJson(dump_json(recordable(session.vault, std::move(result))));
-  if (value.text().size() > kLargest) {
+  if (value.text().size() > event::kLargestResult) {
     Error error(Code::result_too_large,
                 fmt::format("the result of {} is {} bytes", path, value.text().size()));
     error.path = path;

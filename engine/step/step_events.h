@@ -12,7 +12,8 @@ namespace runbook {
 std::uint32_t record_begin(Session& session, const std::string& path, const StepSpec& spec);
 
 /// Records that the attempt succeeded. Returns what is recorded: secrets are references. If it has
-/// more than 1 MiB, records a failure and throws Error(result_too_large). REQUIRES: it is UTF-8.
+/// more than kLargestResult bytes, records a failure and throws Error(result_too_large). REQUIRES:
+/// it is UTF-8.
 RawJson record_result(Session& session, const std::string& path, std::uint32_t number, Json result);
 
 /// Records that the attempt ended in this state, with this error.

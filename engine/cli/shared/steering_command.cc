@@ -29,8 +29,6 @@ namespace runbook {
 
 namespace {
 
-constexpr std::size_t kResultLimit = std::size_t{1} << 20;
-
 std::string text_of(const Arguments& arguments, std::string_view name) {
   return arguments.has(name) ? arguments.text(name) : std::string();
 }
@@ -136,9 +134,9 @@ Json result_argument(const Arguments& arguments) {
   }
   std::string text = arguments.text("result");
   if (text.starts_with('@')) {
-    text = value_in_file(read_file(text.substr(1), kResultLimit));
+    text = value_in_file(read_file(text.substr(1), event::kLargestResult));
   }
-  if (text.size() > kResultLimit) {
+  if (text.size() > event::kLargestResult) {
     throw Error(Code::result_too_large,
                 fmt::format("--result is too large ({} bytes)", text.size()));
   }

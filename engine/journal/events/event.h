@@ -157,6 +157,9 @@ struct StepFinished {
 };
 RB_EVENT(StepFinished, "step.finished", state, value);
 
+/// The limit of a step's result, in bytes of JSON.
+inline constexpr std::size_t kLargestResult = std::size_t{128} << 20U;
+
 struct StepRetrying {
   Json error;
   std::int64_t delay_ms = 0;

@@ -92,7 +92,7 @@ const std::vector<Cause> kCauses = {
     {"RB1216", "env 'NOT_SET_ANYWHERE'"},
     {"RB1217", "env 'SOME_PASSWORD'"},
     {"RB1310", "do return function() end end"},
-    {"RB1311", "do return ('x'):rep(2e6) end"},
+    {"RB1311", R"(do return ('\1'):rep(23e6) end)"},
     {"RB1312", "bigint 'x'"},
     {"RB1313", "local none = bigint '1' / bigint '0'"},
     {"RB1320", "secret('S', { file = 'secret' })", kEdit, "echo x > secret"},

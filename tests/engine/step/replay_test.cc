@@ -154,10 +154,11 @@ TEST_CASE("an error that leaves a step carries the path of the step that failed"
   CHECK(end.error->message == "deep");
 }
 
-TEST_CASE("a result above 1 MiB is refused, once, and the step has failed") {
+TEST_CASE("a result above the limit is refused, once, and the step has failed") {
   StepRun run;
   const StepRun::Recipe recipe = [](Session& session) -> Task<void> {
-    co_await run_step(session, session.root, named("big"), returns(std::string(1 << 20, 'x')));
+    co_await run_step(session, session.root, named("big"),
+                      returns(std::string(event::kLargestResult, 'x')));
   };
   const StepRun::End end = run.session(recipe);
   REQUIRE(end.error.has_value());
