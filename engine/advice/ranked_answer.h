@@ -48,15 +48,7 @@ struct RankedAnswer {
   [[nodiscard]] RankedAnswer with(std::string flag, std::string path = {}) const {
     return with({{.flag = std::move(flag), .step = std::move(path)}});
   }
-  [[nodiscard]] RankedAnswer with(const CommandLine::Options& added) const {
-    RankedAnswer copy = *this;
-    for (const CommandLine::Option& option : added) {
-      if (std::ranges::count(copy.options, option) == 0) {
-        copy.options.push_back(option);
-      }
-    }
-    return copy;
-  }
+  [[nodiscard]] RankedAnswer with(const CommandLine::Options& added) const;
   [[nodiscard]] RankedAnswer ranked(Rank value) const {
     RankedAnswer copy = *this;
     copy.rank = value;

@@ -156,9 +156,11 @@ bool is_same_execution(const RunState& state, const StepState& step, const StepS
 
 void rename_values(RunState& state, std::string_view from, std::string_view to) {
   std::vector<std::string> keys;
-  for (const auto& [key, value] : state.values) {
-    if (is_under(scope_of_key(key), from)) {
-      keys.push_back(key);
+  for (const char separator : {kValueKeySeparator, '/'}) {
+    const std::string prefix = std::string(from) + separator;
+    for (auto value = state.values.lower_bound(prefix);
+         value != state.values.end() && value->first.starts_with(prefix); ++value) {
+      keys.push_back(value->first);
     }
   }
   for (const std::string& key : keys) {
@@ -258,10 +260,9 @@ void forget_results(RunState& state, const event::RunRewound& rewound) {
 bool rename_step(RunState& state, std::string_view from, std::string_view to, bool as_in_0_1_0) {
   const StepState* known = state.find_step(to);
   std::vector<std::uint32_t> renamed;
-  for (std::uint32_t i = 0; i < state.steps.size(); ++i) {
-    const std::string& path = state.steps[i].path;
-    if (is_under(path, from) && !(is_under(to, from) && is_under(path, to))) {
-      renamed.push_back(i);
+  for (const StepState* step : state.steps.under(from)) {
+    if (!is_under(to, from) || !is_under(step->path, to)) {
+      renamed.push_back(step->index);
     }
   }
   if (renamed.empty() || (as_in_0_1_0 && known != nullptr && known->attempts == 0)) {
@@ -279,9 +280,7 @@ bool rename_step(RunState& state, std::string_view from, std::string_view to, bo
     }
     rename_former_records(state, old_path, path);
   }
-  if (!state.values.empty()) {
-    rename_values(state, from, to);
-  }
+  rename_values(state, from, to);
   return true;
 }
 

@@ -76,9 +76,9 @@ bool has_conflict(const StepState& step) {
 /// nothing is known of any.
 std::optional<Sequence> first_start_under(const RunState& state, std::string_view prefix) {
   std::optional<Sequence> first;
-  for (const StepState& step : state.steps) {
-    if (is_under(step.path, prefix) && has_record(step)) {
-      first = std::min(first.value_or(step.first_started), step.first_started);
+  for (const StepState* step : state.steps.under(prefix)) {
+    if (has_record(*step)) {
+      first = std::min(first.value_or(step->first_started), step->first_started);
     }
   }
   return first;

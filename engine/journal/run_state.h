@@ -126,7 +126,7 @@ struct RunState {
   std::vector<std::uint32_t>
       open_calls;  ///< indexes of calls without an end, whatever happened to their step
 
-  std::unordered_map<std::string, Json> values;       ///< read through records/kinds.h
+  std::map<std::string, Json> values;                 ///< read through records/kinds.h
   std::map<std::string, std::uint32_t> loop_sizes{};  ///< by the path of the loop
   std::map<std::string, Json> targets, services, outputs, state_puts;
   std::vector<event::AttachmentAdded> attachments;

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/path.h"
+
 namespace runbook {
 
 StepList::StepList(const StepList& other) : steps_(other.steps_) {
@@ -14,6 +16,8 @@ StepList::StepList(const StepList& other) : steps_(other.steps_) {
 StepList& StepList::operator=(StepList other) noexcept {
   steps_.swap(other.steps_);
   by_path_.swap(other.by_path_);
+  descendants_.swap(other.descendants_);
+  indexed_ = other.indexed_;
   return *this;
 }
 
@@ -38,6 +42,36 @@ StepState* StepList::find(std::string_view path) {
   return const_cast<StepState*>(std::as_const(*this).find(path));
 }
 
+void StepList::add_to_ancestors(const StepState& step) const {
+  for (std::string_view path = step.path; !path.empty();) {
+    path = parent_path(path);
+    descendants_[std::string(path)].push_back(step.index);
+  }
+}
+
+std::vector<const StepState*> StepList::under(std::string_view path) const {
+  for (; indexed_ < steps_.size(); ++indexed_) {
+    add_to_ancestors(steps_[indexed_]);
+  }
+  std::vector<std::uint32_t> indexes;
+  if (const auto found = descendants_.find(std::string(path)); found != descendants_.end()) {
+    std::erase_if(found->second,
+                  [&](std::uint32_t index) { return !is_under(steps_[index].path, path); });
+    indexes = found->second;
+  }
+  if (const auto own = by_path_.find(path); own != by_path_.end()) {
+    indexes.push_back((*own)->index);
+  }
+  std::ranges::sort(indexes);
+  indexes.erase(std::unique(indexes.begin(), indexes.end()), indexes.end());
+  std::vector<const StepState*> steps;
+  steps.reserve(indexes.size());
+  for (const std::uint32_t index : indexes) {
+    steps.push_back(&steps_[index]);
+  }
+  return steps;
+}
+
 StepState& StepList::add(std::string path) {
   latest_ = steps_.size();
   StepState& step = steps_.emplace_back();
@@ -51,6 +85,9 @@ void StepList::rename(StepState& step, std::string path) {
   by_path_.erase(&step);
   step.path = std::move(path);
   by_path_.insert(&step);
+  if (step.index < indexed_) {
+    add_to_ancestors(step);
+  }
 }
 
 }  // namespace runbook

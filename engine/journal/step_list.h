@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <vector>
 
 #include <boost/container/deque.hpp>
@@ -55,6 +56,8 @@ class StepList {
   /// Returns null if there is no such step.
   const StepState* find(std::string_view path) const;
   StepState* find(std::string_view path);
+  /// Returns the step of this path and those under it, in their order, without a scan of all steps.
+  std::vector<const StepState*> under(std::string_view path) const;
   /// Adds a step and returns it. REQUIRES: there is none of this path.
   StepState& add(std::string path);
   /// Gives a step another path. REQUIRES: no step has that.
@@ -88,11 +91,17 @@ class StepList {
     bool operator()(const auto& left, const auto& right) const { return path(left) == path(right); }
   };
 
+  void add_to_ancestors(const StepState& step) const;
+
   /// In large blocks: many functions go through all steps, which std::deque would scatter.
   using Blocks = boost::container::deque_options_t<boost::container::block_size<128>>;
   boost::container::deque<StepState, void, Blocks> steps_;
   boost::unordered_flat_set<const StepState*, ByPath, ByPath> by_path_;
   mutable std::size_t latest_ = 0;  ///< index of the step that was found or added last
+  /// The indexes of the steps below each path, for the first `indexed_` steps. A renamed step also
+  /// keeps its former entries. Only under() needs this, and completes it.
+  mutable std::unordered_map<std::string, std::vector<std::uint32_t>> descendants_;
+  mutable std::size_t indexed_ = 0;
 };
 
 }  // namespace runbook

@@ -47,12 +47,11 @@ Json portable_paths(const Json& paths, const std::filesystem::path& root) {
 }
 
 bool has_done_work(const RunState& state, std::string_view path) {
-  return std::ranges::any_of(state.steps, [&](const StepState& step) {
-    return is_under(step.path, path) &&
-           (has_result(step.state) ||
-            std::ranges::any_of(state.calls_of(step), [](const CallState* call) {
-              return call->end != CallState::End::failed;
-            }));
+  return std::ranges::any_of(state.steps.under(path), [&](const StepState* step) {
+    return has_result(step->state) ||
+           std::ranges::any_of(state.calls_of(*step), [](const CallState* call) {
+             return call->end != CallState::End::failed;
+           });
   });
 }
 

@@ -29,10 +29,7 @@ void raise_failed_group(const Session& session, std::string_view path) {
     return;
   }
   // A replay follows the run as far as it ever got, to find the undo functions of later steps.
-  const bool was_passed =
-      !group->handled && std::ranges::any_of(session.state().steps, [group](const StepState& step) {
-        return &step != group && is_under(step.path, group->path);
-      });
+  const bool was_passed = !group->handled && session.state().steps.under(group->path).size() > 1;
   if (!session.settings.replay_only || !was_passed) {
     throw recorded_error(session, *group);
   }

@@ -103,9 +103,7 @@ const StepState* folded_item(const RunState& state, const StepState& step,
 /// Returns whether the record only remains from the withdrawn skip of a group or loop.
 bool is_withdrawn_group(const RunState& state, const StepState& step) {
   return step.attempts == 0 && !has_result_or_failed_mark(step) &&
-         std::ranges::any_of(state.steps, [&step](const StepState& other) {
-           return &other != &step && is_under(other.path, step.path);
-         });
+         state.steps.under(step.path).size() > 1;
 }
 
 }  // namespace

@@ -50,8 +50,8 @@ const CallState* cause_of_failure(const StepState& step,
 }
 
 bool has_continued_after(const RunState& state, const CallState& call) {
-  return std::ranges::any_of(state.steps, [&call](const StepState& nested) {
-    return nested.started > call.begun && is_under(nested.path, call.step);
+  return std::ranges::any_of(state.steps.under(call.step), [&call](const StepState* nested) {
+    return nested->started > call.begun;
   });
 }
 

@@ -40,9 +40,8 @@ std::optional<records::Suspension> suspension_of(const RunState& state, const St
 bool contains_question_or_wait(const RunState& state, const std::string& path) {
   const auto question = state.questions.lower_bound(path + "/");
   return (question != state.questions.end() && is_under(question->first, path)) ||
-         std::ranges::any_of(state.steps, [&](const StepState& inner) {
-           return inner.state == State::waiting && is_under(inner.path, path) &&
-                  suspension_of(state, inner);
+         std::ranges::any_of(state.steps.under(path), [&](const StepState* inner) {
+           return inner->state == State::waiting && suspension_of(state, *inner);
          });
 }
 

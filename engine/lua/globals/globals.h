@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -139,6 +140,7 @@ struct Globals {
   std::map<std::string, std::size_t> notes;       ///< how often each note was met
   SecretSources secret_sources;
   HandleNumbers handle_numbers;
+  std::optional<Situation> undo_situation;  ///< the same for all undo functions of the session
 
  private:
   static int call(lua_State* L);

@@ -48,7 +48,10 @@ StepProbe probe_of(Globals& globals, Ref function) {
 
 StepUndo undo_of(Globals& globals, Ref function) {
   return [&globals, function = std::move(function)](Scope& scope, RawJson result) -> Task<Json> {
-    tell_failure(scope, last_failure(globals.session));
+    if (!globals.undo_situation) {
+      globals.undo_situation.emplace().failure = last_failure(globals.session);
+    }
+    tell_failure(scope, globals.undo_situation->failure);
     Scheduler::Push arguments = [result](lua_State* L) {
       push_lazy(L, result);
       return 1;

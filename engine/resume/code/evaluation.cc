@@ -270,13 +270,13 @@ class EvaluationPass {
   int children(lua_State* L) const {
     const std::string loop = present_path(L);
     Json paths = Json::array();
-    for (const StepState& step : session_.state().steps) {
+    for (const StepState* step : session_.state().steps.under(loop)) {
       // An item that was skipped in advance has no kind yet.
       const bool is_item =
-          step.kind == Kind::item ||
-          (recipe_.listing != EvaluatedRecipe::Listing::none && step.attempts == 0);
-      if (parent_path(step.path) == loop && is_item == (lua_toboolean(L, 2) != 0)) {
-        paths.push_back(step.path);
+          step->kind == Kind::item ||
+          (recipe_.listing != EvaluatedRecipe::Listing::none && step->attempts == 0);
+      if (parent_path(step->path) == loop && is_item == (lua_toboolean(L, 2) != 0)) {
+        paths.push_back(step->path);
       }
     }
     lua::push(L, paths);

@@ -27,9 +27,7 @@ namespace {
 
 bool has_record_under(const RunState& state, std::string_view path) {
   return !path.empty() && !is_ending(path) &&
-         std::ranges::any_of(state.steps, [path](const StepState& step) {
-           return !step.is_moved && is_under(step.path, path);
-         });
+         !std::ranges::all_of(state.steps.under(path), &StepState::is_moved);
 }
 
 /// A restarted job and a printed command repeat the option, when a new step may have the old name.
@@ -105,8 +103,9 @@ void check_removal(const RunState& state, const std::string& run, const std::str
 void end_steps_that_get_a_result(Session& session, const Rename& rename, bool is_by_call) {
   const RunState& state = session.state();
   const Error why(Code::cancelled, "the step has ended under its former name");
-  for (const StepState& step : state.steps) {
-    const StepState* old = step.state == State::running && is_under(step.path, rename.to)
+  for (const StepState* renamed : state.steps.under(rename.to)) {
+    const StepState& step = *renamed;
+    const StepState* old = step.state == State::running
                                ? state.find_step(rename.from + step.path.substr(rename.to.size()))
                                : nullptr;
     if (old == nullptr) {

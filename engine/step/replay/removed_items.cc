@@ -13,25 +13,42 @@ namespace runbook {
 namespace {
 
 bool has_finished_work(const RunState& state, const InputHistory& history, const StepState& item) {
-  return std::ranges::any_of(state.steps, [&](const StepState& step) {
-    return is_under(step.path, item.path) &&
-           ((step.state == State::ok && history.may_have_effect(step)) ||
-            has_finished_call(state, step));
+  return std::ranges::any_of(state.steps.under(item.path), [&](const StepState* step) {
+    return (step->state == State::ok && history.may_have_effect(*step)) ||
+           has_finished_call(state, *step);
   });
 }
 
-bool was_input_read_again(const Session& session, const InputHistory& history,
-                          const StepState& item, Sequence accepted) {
-  return std::ranges::any_of(session.state().steps, [&](const StepState& step) {
-    const bool is_rerun = step.index < item.index &&
-                          step.started > std::max(item.started, accepted) &&
-                          parent_path(step.path) != parent_path(item.path);
-    const StepUsage* usage = is_rerun ? history.usage_of(step) : nullptr;
+/// Returns the steps outside the list that precede one of its `items`, but have started after it.
+InputHistory::Steps steps_run_again(const RunState& state, const InputHistory::Steps& items,
+                                    Sequence accepted) {
+  const std::string_view loop = parent_path(items.back()->path);
+  InputHistory::Steps steps;
+  Sequence earliest = items.back()->started;
+  auto item = items.rbegin();
+  for (std::size_t index = items.back()->index + 1; index-- > 0;) {
+    const StepState& step = state.steps[index];
+    if (item != items.rend() && *item == &step) {
+      earliest = std::min(earliest, (*item++)->started);
+    } else if (step.started > std::max(earliest, accepted) && parent_path(step.path) != loop) {
+      steps.push_back(&step);
+    }
+  }
+  std::ranges::reverse(steps);
+  return steps;
+}
+
+bool was_input_read_again(const InputHistory::Steps& run_again, const InputHistory& history,
+                          const StepState& item) {
+  return std::ranges::any_of(run_again, [&](const StepState* step) {
+    const bool is_rerun = step->index < item.index && step->started > item.started;
+    const StepUsage* usage = is_rerun ? history.usage_of(*step) : nullptr;
     if (usage == nullptr) {
       return false;
     }
     // An enclosing step runs again in every resume, and may list only the work that is left.
-    return !usage->inputs.empty() || !usage->reads.files.empty() || !is_under(item.path, step.path);
+    return !usage->inputs.empty() || !usage->reads.files.empty() ||
+           !is_under(item.path, step->path);
   });
 }
 
@@ -42,22 +59,23 @@ InputHistory::Steps find_removed_items(const Session& session, const std::string
   const Sequence accepted = records::kRemovalAccepted.find(state, loop).value_or(0);
   InputHistory::Steps removed;
   std::size_t known = 0;
-  for (const StepState& step : state.steps) {
-    if (step.state == State::pending || parent_path(step.path) != loop) {
+  for (const StepState* step : state.steps.under(loop)) {
+    if (step->state == State::pending || parent_path(step->path) != loop) {
       continue;
     }
-    if (session.view.requested.contains(&step, step.path)) {
+    if (session.view.requested.contains(step, step->path)) {
       ++known;
-    } else if (step.kind == Kind::item) {
-      removed.push_back(&step);
+    } else if (step->kind == Kind::item) {
+      removed.push_back(step);
     }
   }
   if (removed.empty() || known >= size) {
     return {};
   }
   const InputHistory history(state);
+  const InputHistory::Steps run_again = steps_run_again(state, removed, accepted);
   std::erase_if(removed, [&](const StepState* item) {
-    return !was_input_read_again(session, history, *item, accepted) ||
+    return !was_input_read_again(run_again, history, *item) ||
            !has_finished_work(state, history, *item);
   });
   return removed;

@@ -17,10 +17,9 @@ std::string subject_of_call(const CallState& call) {
 }
 
 bool has_waited_since(const RunState& state, const std::string& step, Sequence sequence) {
-  return std::ranges::any_of(state.steps, [&](const StepState& inner) {
-    return inner.state == State::waiting && inner.started > sequence &&
-           is_under(inner.path, step) &&
-           (state.questions.contains(inner.path) || suspension_of(state, inner));
+  return std::ranges::any_of(state.steps.under(step), [&](const StepState* inner) {
+    return inner->state == State::waiting && inner->started > sequence &&
+           (state.questions.contains(inner->path) || suspension_of(state, *inner));
   });
 }
 

@@ -25,12 +25,9 @@ bool is_used_in_journal(const RunState& state, const std::string& path, const st
     return call->end != CallState::End::failed &&
            (mentions(dump_json(call->arguments), name) || mentions(call->result.text(), name));
   };
-  return std::ranges::any_of(state.steps, [&](const StepState& step) {
-    if (!is_under(step.path, path)) {
-      return false;
-    }
-    return (has_result(step.state) && mentions(step.value.text(), name)) ||
-           std::ranges::any_of(state.calls_of(step), call_uses);
+  return std::ranges::any_of(state.steps.under(path), [&](const StepState* step) {
+    return (has_result(step->state) && mentions(step->value.text(), name)) ||
+           std::ranges::any_of(state.calls_of(*step), call_uses);
   });
 }
 
