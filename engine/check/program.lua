@@ -70,15 +70,26 @@ end
 
 local LINKS = { functions = link_routine, declared = link_declared }
 
+local function has_unlinked(call, entries)
+  for entry in pairs(entries) do
+    if not call.linked[entry] then
+      return true
+    end
+  end
+  return false
+end
+
 --- Follows a call to what is called, as far as that is known by now.
 local function follow(program, call)
   local callee = shapes.root(call.callee)
   for set, link in pairs(LINKS) do
-    for _, entry in ipairs(shapes.keys(callee[set])) do
-      if not call.linked[entry] then
-        call.linked[entry], call.is_known = true, true
-        shapes.news = shapes.news + 1
-        link(program, call, entry)
+    if callee[set] and has_unlinked(call, callee[set]) then
+      for _, entry in ipairs(shapes.keys(callee[set])) do
+        if not call.linked[entry] then
+          call.linked[entry], call.is_known = true, true
+          shapes.news = shapes.news + 1
+          link(program, call, entry)
+        end
       end
     end
   end

@@ -48,6 +48,8 @@ class RecipeOutliner {
     callers_.erase(recipe);
   }
 
+  void skip_cleanup() { checker_.skip_cleanup(); }
+
  private:
   static RecipeOutline::Step step_at(const EffectSite& site, const RecipeOutline::Step& parent) {
     RecipeOutline::Step step{join_path(parent.path, site.arguments), site.primitive, site.site};
@@ -114,7 +116,12 @@ RecipeOutline outline_of_run(const Project& project, Store& store, const RunRow&
     return {};
   }
   const RunPlace place = place_of(project, store, row);
-  return outline_recipe({place.root, project.state}, place.recipe, modules);
+  const Project owner{place.root, project.state};
+  RecipeOutline outline;
+  RecipeOutliner outliner(owner, modules, outline);
+  outliner.skip_cleanup();  // a command outlines one run
+  outliner.add_recipe(place.recipe, {});
+  return outline;
 }
 
 FindExpectedSteps expected_steps_finder(Project project, std::filesystem::path recipe,
