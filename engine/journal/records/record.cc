@@ -2,7 +2,6 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
 #include <utility>
 
 #include "engine/base/error.h"
@@ -21,6 +20,7 @@ const Json* RecordKind::find_stored(const RunState& state, std::string_view scop
   return found == state.values.end() ? nullptr : &found->second;
 }
 
+// The keys are already in this order, because the separator precedes every character of a path.
 std::vector<RecordKind::Stored> RecordKind::all_stored(const RunState& state) const {
   const std::string prefix = value_key("", function_, key_prefix_);
   std::vector<Stored> all;
@@ -31,7 +31,6 @@ std::vector<RecordKind::Stored> RecordKind::all_stored(const RunState& state) co
       all.push_back({.scope = scope, .key = rest.substr(prefix.size()), .value = &value});
     }
   }
-  std::ranges::sort(all, {}, [](const Stored& one) { return std::pair(one.scope, one.key); });
   return all;
 }
 

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <map>
+#include <string_view>
 
 #include "engine/advice/kept_steps.h"
 #include "engine/base/path.h"
@@ -11,11 +13,28 @@
 #include "engine/resume/code/step_comparison.h"
 
 namespace runbook {
+namespace {
+
+bool was_renamed_after_end(const std::map<std::string_view, Sequence>& renames,
+                           const StepState& step) {
+  for (std::string_view path = step.path; !path.empty(); path = parent_path(path)) {
+    if (const auto rename = renames.find(path);
+        rename != renames.end() && rename->second > step.finished) {
+      return true;
+    }
+  }
+  return false;
+}
+
+}  // namespace
 
 // --same and renamed_from declare that the work is the same, so they need no second answer.
 void StepComparison::find_doubted_steps(ComparedSteps& result) {
   const InputHistory history(state_);
-  const auto& new_paths = context_.versions.new_paths;
+  std::map<std::string_view, Sequence> renames;  // the latest, by the new path
+  for (const auto& [event, path] : context_.versions.new_paths) {
+    renames[path] = event;
+  }
   doubted_.clear();
   for (const std::string& path : result.unreached) {
     const StepState& step = *state_.find_step(path);
@@ -28,10 +47,8 @@ void StepComparison::find_doubted_steps(ComparedSteps& result) {
       }
       continue;
     }
-    const bool was_renamed =
-        std::any_of(new_paths.upper_bound(step.finished), new_paths.end(),
-                    [&path](const auto& entry) { return is_under(path, entry.second); });
-    if (!was_renamed && step.state == State::ok && step.kind != Kind::wait &&
+    if (!was_renamed_after_end(renames, step) && step.state == State::ok &&
+        step.kind != Kind::wait &&
         (step.kind == Kind::gate || has_kept_output(state_, history, {path}))) {
       doubted_.insert(path);
     }
