@@ -42,7 +42,7 @@ export const LOOPS = {
   commands(project, size) {
     writeLoop(project, size);
     return timeAll(project, {
-      '`run --until` a step behind the loop': [1, 'run r.lua --until check'],
+      '`run --until` a step after the loop': [1, 'run r.lua --until check'],
       '`resume`': [1, 'resume'],
       '`status`': [0, 'status'],
       '`logs`': [0, 'logs'],
