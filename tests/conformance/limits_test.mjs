@@ -27,11 +27,11 @@ const CASES = {
   'recipe file': (project) => hugeFile(project, 'recipe.lua'),
   'nesting of Lua source': `local a = ${'{'.repeat(100_000)}${'}'.repeat(100_000)}`,
   'Lua memory': inStep(`local t = {} for i = 1, 1e4 do t[i] = ('a'):rep(2^20) .. i end`),
-  'data of one call while it is parsed': decode('json', `'[' .. ('"",'):rep(1e7) .. '1]'`),
+  'data of one call while it is parsed': decode('json', `'[' .. ('{},'):rep(1e7) .. '1]'`),
   'Lua time without waiting': `recipe { limits = { lua_time = '100ms' } } ${inStep('while true do end')}`,
   'nesting of steps and groups': `local function again() step('a', again) end again()`,
   'step name, or key of a loop item': `step(('a'):rep(201), function() end)`,
-  'step result': inStep(`return ('a'):rep(2^20 + 1)`),
+  'step result, or `--result`': inStep(`local t, text = {}, ('a'):rep(2^20) for i = 1, 128 do t[i] = text end return t`),
   'nesting of a result or an argument': inStep('local t = {} for _ = 1, 1e5 do t = { t } end return t'),
   'file read by `fs`': (project) => {
     hugeFile(project, 'huge');
