@@ -50,7 +50,7 @@ std::vector<std::string> archived_uncommitted_files(const RunState& state,
                                                     const RunOptions& options,
                                                     const FileArchive& files) {
   std::vector<std::string> paths =
-      check_uncommitted_changes(state, options, recorded_files(state)).files;
+      check_uncommitted_changes(state, options, recorded_files(state), false).files;
   const std::filesystem::path top = git_work_tree(options.root);
   std::erase_if(paths, [&](const std::string& path) {
     return !files.contains(name_from_root(options.root, top, path)) &&

@@ -182,7 +182,8 @@ ResumeFinding DirectoryChange::check_uncommitted_files() {
       options_.accept_changes || options_.accept_files) {
     return {};
   }
-  const UncommittedFinding found = check_uncommitted_changes(state_, options_, files.run_files());
+  const UncommittedFinding found =
+      check_uncommitted_changes(state_, options_, files.run_files(), true);
   if (found.stop || found.files.empty()) {
     return {.stop = found.stop};
   }

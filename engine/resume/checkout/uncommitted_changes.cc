@@ -98,10 +98,10 @@ class UncommittedChanges {
                    .git.value_or(GitState())),
         end_(recorded_context(state).value_or(SessionContext()).git.value_or(GitState())) {}
 
-  UncommittedFinding check() const {
+  UncommittedFinding check(bool may_stop) const {
     GitPaths modified;
     const GitState here = inspect_git(options_.root, &modified);
-    if (!here.changes && !here.commit.empty() && end_.changes) {
+    if (may_stop && !here.changes && !here.commit.empty() && end_.changes) {
       return {.stop = unknown_changes_error()};
     }
     if (!here.changes || here.commit.empty()) {
@@ -117,7 +117,7 @@ class UncommittedChanges {
     }
     // Without a recorded end, a killed command may have made the edits.
     std::optional<Error> stop;
-    if (end_.changes && here.changes != end_.changes) {
+    if (may_stop && end_.changes && here.changes != end_.changes) {
       stop = find_difference(added, shared);
     }
     std::istringstream untracked(git_output(
@@ -210,13 +210,14 @@ class UncommittedChanges {
 }  // namespace
 
 UncommittedFinding check_uncommitted_changes(const RunState& state, const RunOptions& options,
-                                             std::vector<std::string> run_files) {
+                                             std::vector<std::string> run_files, bool may_stop) {
   for (const auto& step : unsaved_paths(state, {})) {
     for (const std::string& path : step.second) {
       run_files.push_back(path.substr(0, path.find_last_not_of('/') + 1));
     }
   }
-  UncommittedFinding found = UncommittedChanges(state, options, std::move(run_files)).check();
+  UncommittedFinding found =
+      UncommittedChanges(state, options, std::move(run_files)).check(may_stop);
   const std::filesystem::path top = git_work_tree(options.root);
   std::erase_if(found.files, [&](const std::string& path) {
     return lies_below(top / path, options.state_folder) ||

@@ -17,13 +17,14 @@ namespace runbook {
 struct UncommittedFinding {
   /// Set if it is certain that only one of the two has modified a tracked file or submodule.
   std::optional<Error> stop{};
-  /// What this checkout has added or modified, and the last session had not, relative to its top.
+  /// The files that only this checkout has added or modified, relative to the repository's root.
   std::vector<std::string> files{};
 };
 
-/// Ignored files are exempt, and so are `run_files`, which have their own checks.
+/// Ignored files are exempt, and so are `run_files`, which have their own checks. Without
+/// `may_stop`, skips the slow comparison that finds the stop.
 UncommittedFinding check_uncommitted_changes(const RunState& state, const RunOptions& options,
-                                             std::vector<std::string> run_files);
+                                             std::vector<std::string> run_files, bool may_stop);
 
 /// At the end of an unfinished session: records the versions of the `modified` tracked files that
 /// have not changed during it. Those are the operator's, so no other check compares them.
