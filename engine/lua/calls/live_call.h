@@ -128,8 +128,9 @@ class LiveCall final : public Call, public PaymentHistory {
   int earlier_store_reads_ = 0;
   std::vector<std::shared_ptr<Leases::Held>> held_;
   ShortSecrets short_secrets_;
-  Redactor::Stream out_, err_;  ///< secrets may go on from one line to the next
-  std::string unwritten_;       ///< lines of `unwritten_stream_` that wait for flush_log()
+  Redactor::Stream out_, err_;       ///< secrets may go on from one line to the next
+  std::string held_out_, held_err_;  ///< the masked start of a line whose end may be a secret
+  std::string unwritten_;            ///< lines of `unwritten_stream_` that wait for flush_log()
   Stream unwritten_stream_ = Stream::out;
   std::shared_ptr<LiveCall*> scheduled_flush_;  ///< null unless flush_log_soon() is waiting
   // For the view:

@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include <chrono>
+#include <cstddef>
 #include <memory>
 #include <string>
 #include <utility>
@@ -68,16 +69,23 @@ void LiveCall::flush_log() {
   if (unwritten_.empty()) {
     return;
   }
-  std::string masked = (unwritten_stream_ == Stream::out ? out_ : err_).write(unwritten_);
+  const bool is_out = unwritten_stream_ == Stream::out;
+  std::string masked = (is_out ? out_ : err_).write(unwritten_);
   unwritten_.clear();
+  // Only whole lines are written, so the log does not depend on when the next line arrives.
+  std::string& held = is_out ? held_out_ : held_err_;
+  masked.insert(0, held);
+  const std::size_t end = masked.rfind('\n') + 1;
+  held = masked.substr(end);
+  masked.resize(end);
   write_output(unwritten_stream_, std::move(masked));
 }
 
 void LiveCall::end_log() {
   if (scope_ != nullptr) {
     flush_log();
-    write_output(Stream::out, out_.finish());
-    write_output(Stream::err, err_.finish());
+    write_output(Stream::out, std::exchange(held_out_, {}) + out_.finish());
+    write_output(Stream::err, std::exchange(held_err_, {}) + err_.finish());
   }
   polled_.reset();
   if (output_source_) {
@@ -122,7 +130,8 @@ void LiveCall::show_unfinished(Stream stream, const std::string& name) const {
   const std::string_view line = UnfinishedLine::of(name, stream);
   if (has_paused && !line.empty() && unwritten_.empty()) {
     Redactor::Stream copy = stream == Stream::out ? out_ : err_;
-    show_output(stream, short_secrets_.mask(copy.write(line)), true);
+    const std::string& held = stream == Stream::out ? held_out_ : held_err_;
+    show_output(stream, short_secrets_.mask(held + copy.write(line)), true);
   }
 }
 

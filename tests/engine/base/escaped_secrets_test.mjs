@@ -32,6 +32,12 @@ for (const [name, secret, printed] of [
   });
 }
 
+test('a line stays whole if the rest of its secret arrives later', async (t) => {
+  const script = 'echo "key: $FIRST"; sleep 0.3; echo "$SECOND"';
+  const logs = await logsOf(t, 'pä😀ssword-1', script, { FIRST: '"p\\xE4\\U0001F600\\', SECOND: '    ssword-1"' });
+  assert.match(logs, /key: "\[secret password\]"/);
+});
+
 test('other escapes are logged unchanged', async (t) => {
   const text = String.raw`C:\Users\2024\39 \303\274 \U00110000`;
   assert.ok((await logsOf(t, 'pässword-1', 'printf "%s\\n" "$TEXT"', { TEXT: text })).includes(text));
