@@ -9,7 +9,7 @@ const CHECK = `step('check', function() require('process').sh { 'test -e online'
 export async function cpuTime(project, expected, command) {
   const script = '"$@" >output 2>&1; code=$?; times; exit $code';
   const { code, stdout } = await project.start('bash', '-c', script, 'bash', runbook, ...command.split(' ')).ended;
-  if (![expected].flat().includes(code)) assert.fail(`${command} exited with ${code}:\n${project.read('output').slice(-2000)}`);
+  if (code !== expected) assert.fail(`${command} exited with ${code}:\n${project.read('output').slice(-2000)}`);
   return [...stdout.matchAll(/(\d+)m([\d.]+)s/g)].reduce((sum, [, minutes, seconds]) => sum + minutes * 60 + Number(seconds), 0);
 }
 
@@ -58,7 +58,7 @@ export const LOOPS = {
     return timeAll(project, { '`undo`': [0, 'undo @last --yes'] });
   },
   renamed: afterEdit({ options: `key = 'name', renamed_from = function(item) return item.id end` }, {
-    '`resume` with a new key and `renamed_from`': [[1, 11], 'resume'], // 11 if the comparison of the edit takes too long
+    '`resume` with a new key and `renamed_from`': [1, 'resume'],
     '`status` after it': [0, 'status'],
   }),
   missing: afterEdit({ options: `key = 'name'` }, { '`resume` with a new key alone': [12, 'resume'] }),

@@ -68,12 +68,16 @@ struct Evaluation {
   std::string problem;                         ///< why it has ended early
 };
 
+/// Returns a limit of processor time that grows with the run, so that only slow code reaches it.
+std::chrono::milliseconds evaluation_time(const EngineParts& parts, std::chrono::seconds base);
+
 struct EvaluationContext {
   EngineParts& parts;
   std::filesystem::path root;
   RunVersions versions{};
   ValueGraph graph{};
-  std::chrono::milliseconds time_left{5'000};  ///< processor time for all evaluations
+  /// Processor time for all evaluations.
+  std::chrono::milliseconds time_left = evaluation_time(parts, std::chrono::seconds(5));
 };
 
 /// Returns the errors of the recipe as `problem`.

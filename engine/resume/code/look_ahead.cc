@@ -31,12 +31,12 @@ std::set<std::string, std::less<>> literal_step_names(const Evaluation& evaluati
 /// The function of a new step may fail to end without real results, as a polling loop does. The
 /// second evaluation then leaves those functions out.
 Evaluation evaluate_to_end(EvaluationContext& context, EvaluatedRecipe recipe) {
-  context.time_left = std::chrono::seconds(1);
+  context.time_left = evaluation_time(context.parts, std::chrono::seconds(1));
   recipe.listing = EvaluatedRecipe::Listing::with_new_steps;
   if (Evaluation deep = evaluate_recipe(context, recipe); deep.problem.empty()) {
     return deep;
   }
-  context.time_left = std::chrono::seconds(5);
+  context.time_left = evaluation_time(context.parts, std::chrono::seconds(5));
   recipe.listing = EvaluatedRecipe::Listing::wanted_steps;
   return evaluate_recipe(context, recipe);
 }
