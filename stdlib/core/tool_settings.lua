@@ -1,5 +1,5 @@
 -- The settings that a tool follows, but its module does not. Each stops a run before the first call that it would have
--- affected. docs/targets.md lists them.
+-- affected. docs/modules.md lists them.
 local host = ...
 
 --- @class tool_settings.Call

@@ -28,9 +28,9 @@ const SHORT_LEASE = { RUNBOOK_LEASE_DURATION: '10s', RUNBOOK_LEASE_OUTAGE: '15s'
 const ENTRY = { kubernetes: { context: 'prod', namespace: 'ops', service_account: 'runbook' } };
 const ROLES = `${printedPolicy(ENTRY, 'operators')}---\n${printedPolicy(ENTRY, 'jobs')}`;
 
-/** Returns the YAML block of docs/kubernetes.md that contains `text`. */
+/** Returns the YAML block of docs/running-on-kubernetes.md that contains `text`. */
 export function fromManual(text) {
-  const page = fs.readFileSync(join(top, 'docs/kubernetes.md'), 'utf8');
+  const page = fs.readFileSync(join(top, 'docs/running-on-kubernetes.md'), 'utf8');
   return [...page.matchAll(/```yaml\n([^]*?)```/g)].find((block) => block[1].includes(text))[1];
 }
 
