@@ -230,6 +230,9 @@ class Fold {
     if (records::kMovedCall.matches(recorded) && !move_call(state_, begun_step(), recorded)) {
       contradicts("the moved call never began");
     }
+    if (!event_.step.empty()) {
+      state_.scoped_value_keys.insert(value_key("", recorded.function, recorded.key));
+    }
     const auto [entry, added] = state_.values.insert_or_assign(
         value_key(event_.step, recorded.function, recorded.key), std::move(recorded.value));
     if (!added && records::kSource.matches(recorded) && event_.step.empty()) {

@@ -126,7 +126,9 @@ struct RunState {
   std::vector<std::uint32_t>
       open_calls;  ///< indexes of calls without an end, whatever happened to their step
 
-  std::map<std::string, Json> values;                 ///< read through records/kinds.h
+  std::map<std::string, Json> values;  ///< read through records/kinds.h
+  /// The keys that `values` has had in a step's scope, without the scope. Most kinds never occur.
+  std::set<std::string> scoped_value_keys;
   std::map<std::string, std::uint32_t> loop_sizes{};  ///< by the path of the loop
   std::map<std::string, Json> targets, services, outputs, state_puts;
   std::vector<event::AttachmentAdded> attachments;

@@ -31,7 +31,7 @@ class RecordKind {
   };
   const Json* find_stored(const RunState& state, std::string_view scope,
                           std::string_view key) const;
-  /// Sorted by scope and key. Visits every value of the run.
+  /// Sorted by scope and key. Visits every value of the run if any step has this kind.
   std::vector<Stored> all_stored(const RunState& state) const;
   event::ValueRecorded stored_event(Json value, std::string_view key) const;
   [[noreturn]] void reject_value() const;
