@@ -126,24 +126,7 @@ export function exitCodes() {
 /** The rows of `runbook explain stops`. A row without an error has no `code`. */
 export function stopTable() {
   return output('explain', 'stops').trim().split('\n\n').slice(1).map((entry) => {
-    const [head, ...fields] = entry.split('\n');
-    const [, kind, code, exit] = /^(\w+): (?:(RB\d+)|no error), exit code (\d+)$/.exec(head);
-    const [condition, answers, unattended, onReplay] = fields.map((field) => field.slice(field.indexOf(': ') + 2));
-    return { kind, code, exit: Number(exit), condition, answers, stopsUnattended: unattended === 'Stops', onReplay };
+    const [, kind, code, exit] = /^(\w+): (?:(RB\d+)|no error), exit code (\d+)\n/.exec(entry);
+    return { kind, code, exit: Number(exit), stopsUnattended: entry.includes('\n  Unattended: Stops\n') };
   });
-}
-
-/** What `on_replay` does to a stop, by the text of `runbook explain stops`. */
-const ON_REPLAY = {
-  Ignored: undefined,
-  Decides: "`'reuse'` or `'repeat'` answers in advance",
-  "'reuse' accepts untracked files": "`'reuse'` accepts a change of a file that Git does not track",
-};
-
-/** The paragraph and list that open a stop's section in docs/stops.md. */
-export function stopSummary({ code, condition, answers, onReplay }) {
-  if (!(onReplay in ON_REPLAY)) throw new Error(`unknown rule for on_replay: ${onReplay}`);
-  const lines = [code ? `${condition} ([${code}](../engine/base/errors/${code}.md)).` : `${condition}.`, '', `- Answers: ${answers}`];
-  if (ON_REPLAY[onReplay]) lines.push(`- \`on_replay\`: ${ON_REPLAY[onReplay]}`);
-  return `${lines.join('\n')}\n`;
 }

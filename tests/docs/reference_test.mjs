@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
-import { commands, commandsReference, errorsReference, exitCodes, modulesReference, stopSummary, stopTable } from './declared.mjs';
+import { commands, commandsReference, errorsReference, exitCodes, modulesReference } from './declared.mjs';
 import { languageReference } from './language.mjs';
 import { markdownFiles, parse, read, updating, write } from './pages.mjs';
 
@@ -24,22 +24,6 @@ for (const [path, generate] of Object.entries(GENERATED)) {
     else assert.ok(current === expected, `${path} is stale: run UPDATE_DOCS=1 node tests/docs/reference_test.mjs`);
   });
 }
-
-test('docs/stops.md has a current section for each stop', () => {
-  const stops = new Map(stopTable().map((stop) => [stop.kind, stop]));
-  const section = /^(### `(\w+)`\n\n).+\n\n(?:- .+\n)+/gm;
-  const current = read('docs/stops.md');
-  assert.deepEqual([...current.matchAll(section)].map((match) => match[2]).sort(), [...stops.keys()].sort());
-  const expected = current.replace(section, (_, heading, kind) => heading + stopSummary(stops.get(kind)));
-  if (updating) write('docs/stops.md', expected);
-  else assert.ok(current === expected, 'docs/stops.md is stale: run UPDATE_DOCS=1 node tests/docs/reference_test.mjs');
-});
-
-test('docs/stops.md lists the stops that an unattended run passes in their own section', () => {
-  const [, section] = read('docs/stops.md').split('\n## Questions that only a terminal asks\n');
-  const passed = stopTable().filter((stop) => !stop.stopsUnattended).map((stop) => stop.kind);
-  assert.deepEqual(section.match(/(?<=^### `)\w+/gm).sort(), passed.sort());
-});
 
 test('docs/exit-codes.md explains every exit code', () => {
   const documented = [...read('docs/exit-codes.md').matchAll(/^\| (\d+) \|/gm)].map((match) => match[1]);

@@ -87,7 +87,7 @@ std::string stop_text(const StopRow& row) {
 std::string stops_page() {
   std::string text =
       "Each of these checks asks at a terminal, or stops the run and prints its answers.\n"
-      "Manual: docs/resume-rules.md\n";
+      "Manual: docs/steps.md\n";
   for (const StopRow& row : stop_table()) {
     text += stop_text(row);
   }

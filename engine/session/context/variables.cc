@@ -11,7 +11,7 @@
 namespace runbook {
 namespace {
 
-// docs/stops.md lists these.
+// docs/recovery.md lists these.
 constexpr std::array kSystemVariables{"ARM_SUBSCRIPTION_ID",
                                       "AWS_DEFAULT_PROFILE",
                                       "AWS_DEFAULT_REGION",

@@ -1,4 +1,4 @@
-// Corrections that do not stop a resume, but for which docs/undetected.md promises a note on the console.
+// Corrections that do not stop a resume, but for which docs/limits.md promises a note on the console.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
