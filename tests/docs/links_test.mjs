@@ -12,7 +12,7 @@ const SEARCH_TERMS = {
   'approvals.md': ['approval'],
   'configuration.md': ['runbook.yaml'],
   'dry-runs.md': ['dry run', 'preview', 'drift'],
-  'kubernetes.md': ['kubernetes'],
+  'running-on-kubernetes.md': ['kubernetes'],
   'notifications.md': ['notification', 'webhook'],
   'profiles.md': ['profile'],
   'recovery.md': ['unknown outcome'],
