@@ -1,6 +1,8 @@
 // Commands and edits on large runs. Each scenario returns the CPU seconds of its commands, by name.
 import assert from 'node:assert/strict';
+import fs from 'node:fs';
 
+import { serve, status } from '../engine/web/server.mjs';
 import { runbook } from '../support/project.mjs';
 
 const CHECK = `step('check', function() require('process').sh { 'test -e online', reads = true } end)`;
@@ -56,6 +58,16 @@ export const LOOPS = {
     writeLoop(project, size, { options: `key = 'id', undo = function() end` });
     await cpuTime(project, 1, 'run r.lua');
     return timeAll(project, { '`undo`': [0, 'undo @last --yes'] });
+  },
+  async web(project, size) {
+    writeLoop(project, size);
+    await cpuTime(project, 1, 'run r.lua');
+    const { run } = await status(project);
+    const server = await serve(project);
+    assert.equal((await server.get('page', { run })).status, 200);
+    await server.form(run, 'resume');
+    const ticks = fs.readFileSync(`/proc/${server.process.child.pid}/stat`, 'utf8').split(' ').slice(13, 15);
+    return { "The web UI: the run's page and its Resume form": (Number(ticks[0]) + Number(ticks[1])) / 100 };
   },
   renamed: afterEdit({ options: `key = 'name', renamed_from = function(item) return item.id end` }, {
     '`resume` with a new key and `renamed_from`': [1, 'resume'],
