@@ -66,6 +66,10 @@ class Chains {
   const test::Folder folder_;
 };
 
+double transfer_rate(const Chains& chains) {
+  return kTransfers / chains.seconds({RUNBOOK_BINARY, "run", "transfers.lua"}, kTransfers);
+}
+
 Figure transfers(const Chains& chains) {
   const std::string count = std::to_string(kTransfers);
   const auto script = [&](const char* name) {
@@ -76,11 +80,20 @@ Figure transfers(const Chains& chains) {
        .unit = "transfers/s",
        .limit_is = "the faster of ethers and viem",
        .goal = at_least(2)},
-      kChainsRounds,
-      [&] {
-        return kTransfers / chains.seconds({RUNBOOK_BINARY, "run", "transfers.lua"}, kTransfers);
-      },
+      kChainsRounds, [&] { return transfer_rate(chains); },
       [&] { return std::max(script("ethers.mjs"), script("viem.mjs")); });
+}
+
+Figure transfer_ceiling(const Chains& chains) {
+  chains.run({"node", "sign.mjs", test::kFirstKey, std::to_string(kTransfers)}, {});
+  return measure(
+      {.name = "1,000 transfers",
+       .unit = "transfers/s",
+       .limit_is = "sending signed transactions, and reading their receipts"},
+      kChainsRounds, [&] { return transfer_rate(chains); },
+      [&] {
+        return kTransfers / chains.seconds({"node", "signed.mjs", "URL"}, kTransfers);
+      });
 }
 
 Figure deployments(const Chains& chains) {
@@ -117,7 +130,7 @@ std::vector<Figure> bench_chains() {
     return {};
   }
   const Chains chains;
-  return {transfers(chains), deployments(chains)};
+  return {transfers(chains), transfer_ceiling(chains), deployments(chains)};
 }
 
 }  // namespace runbook::bench

@@ -110,6 +110,13 @@ function deploying({ file, objects = 1, seconds }) {
 
 const TARGET = `{ context = 'bench', namespace = env 'NAMESPACE' }`;
 
+// The read before a change is recorded before the change starts. The read after it shows what the server has stored.
+export const APPLY_FLOOR = 'kubectl get -f web.yaml -o json; kubectl apply -f web.yaml; kubectl get -f web.yaml -o json';
+
+const READ_RELEASE = `kubectl get secrets -l owner=helm,name=web -o json &
+  kubectl get deployments,statefulsets,daemonsets -l app.kubernetes.io/managed-by=Helm -o json; wait $!`;
+export const HELM_FLOOR = `${READ_RELEASE}; helm upgrade --install web ./chart --wait; ${READ_RELEASE}`;
+
 export const apply = (objects) => ({
   prepare: deploying({ file: 'web.yaml', objects }),
   script: 'kubectl apply -f web.yaml',

@@ -18,6 +18,10 @@ async function prepare(project, _owner, meter) {
   };
 }
 
+// `show` lists what the plan destroys. The two reads of the state tell a stale plan from a partly applied one.
+export const TERRAFORM_FLOOR = `terraform init; terraform state pull; terraform plan -out=saved; terraform show -json saved
+  terraform state pull; terraform apply saved`;
+
 export const terraformApply = {
   prepare,
   script: 'terraform init; terraform plan -out=saved; terraform apply saved',
