@@ -132,7 +132,7 @@ Task<std::vector<JsonRpcAnswer>> NodeRequests::ask_all(std::vector<JsonRpcCall> 
     if (one->failure) {
       throw *one->failure;
     }
-    answers.push_back(one->answer);
+    answers.push_back(one->waiters == 1 ? std::move(one->answer) : one->answer);
   }
   co_return answers;
 }

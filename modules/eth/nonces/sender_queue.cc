@@ -20,7 +20,9 @@ SenderQueue::Ticket::Ticket(std::shared_ptr<SenderQueue> queue)
 }
 
 SenderQueue::Ticket::~Ticket() {
-  std::erase(queue_->waiting_, this);
+  if (!nonce_) {  // give() has removed the others
+    std::erase(queue_->waiting_, this);
+  }
   queue_->given_.erase(this);
   queue_->returned_.open();
   if (queue_->leader_ == this) {

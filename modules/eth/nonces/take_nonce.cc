@@ -69,19 +69,18 @@ Task<void> lead(Call& call, KnownChain chain, std::shared_ptr<SenderQueue> queue
   taken.merge(queue->given());
   std::erase_if(queue->active, [&](const auto& one) { return !taken.contains(one.first); });
   const std::size_t places = queue->places(call.integer_or("in_flight", kInFlight));
-  const std::uint64_t counted = std::max(nonces.counted(), queue->floor);
+  std::uint64_t nonce = std::max(nonces.counted(), queue->floor);
   // A signer gets one nonce at a time, so that a refusal leaves no gap.
   const bool takes_many = account.key != nullptr && places > queue->active.size();
   const std::size_t free = takes_many ? places - queue->active.size() : 1;
-  for (std::size_t given = 0; given < free && queue->ready() > 0; ++given) {
+  for (std::size_t left = std::min(free, queue->ready()); left > 0; --left) {
     if (unwanted && unwanted->nonce >= queue->floor) {
       queue->give(unwanted->nonce, unwanted->offered);
       unwanted.reset();
       continue;
     }
-    const std::uint64_t nonce = next_nonce(counted, taken);
-    taken.insert(nonce);
-    queue->give(nonce);
+    nonce = next_nonce(nonce, taken);
+    queue->give(nonce++);
   }
 }
 

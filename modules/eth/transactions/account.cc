@@ -25,6 +25,20 @@ struct OpenedKeystores {
   std::map<std::pair<Digest, Digest>, std::shared_ptr<const PrivateKey>> keys;
 };
 
+/// By the hash of the key. A transaction needs its sender many times, and deriving an address costs
+/// almost as much as a signature.
+struct KeyAddresses {
+  std::map<Digest, std::string> by_key;
+};
+
+std::string address_of_key(Call& call, const PrivateKey& key) {
+  std::string& address = call.host().of_session<KeyAddresses>().by_key[sha256(key.bytes())];
+  if (address.empty()) {
+    address = key.address();
+  }
+  return address;
+}
+
 std::string keystore_text(Call& call) {
   return value_in_file(read_file(call.host().root / call.text("keystore")));
 }
@@ -104,7 +118,8 @@ std::string sender_of(Call& call) {
   if (!sender.empty() || !account.empty()) {
     return sender.empty() ? account : sender;
   }
-  return call.has("key") ? PrivateKey::parse(call.text("key")).address() : keystore_address(call);
+  return call.has("key") ? address_of_key(call, PrivateKey::parse(call.text("key")))
+                         : keystore_address(call);
 }
 
 Task<Account> account_of(Call& call) {
@@ -114,7 +129,7 @@ Task<Account> account_of(Call& call) {
   } else if (call.has("keystore")) {
     account.key = co_await opened_keystore(call);
   }
-  if (account.key != nullptr && account.key->address() != account.address) {
+  if (account.key != nullptr && address_of_key(call, *account.key) != account.address) {
     refuse(Code::key_invalid, fmt::format("the key belongs to {}, but the sender is {}",
                                           checksum_address(account.key->address()),
                                           checksum_address(account.address)));
