@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "modules/helm/connection.h"
 #include "modules/kubectl/concurrent_reads.h"
 #include "modules/kubectl/connection.h"
 #include "modules/kubectl/pod_watch.h"
@@ -40,12 +41,20 @@ Task<void> read_workloads_into(Call& call, CancelPtr cancel, ReleaseState& state
   }
 }
 
-Task<ReleaseState> read_state(Call& call, CancelPtr cancel, bool with_workloads) {
+/// The session keeps the version, so the change need not wait for it after the reads.
+Task<void> read_helm_version(Call& call) {
+  co_await major_version(call);
+}
+
+Task<ReleaseState> read_state(Call& call, CancelPtr cancel, bool is_before_change) {
   ReleaseState state;
   std::vector<Task<void>> reads;
   reads.push_back(read_history_into(call, cancel, state));
-  if (with_workloads) {
+  if (is_before_change || call.text("wait") != "no") {
     reads.push_back(read_workloads_into(call, cancel, state));
+  }
+  if (is_before_change) {
+    reads.push_back(read_helm_version(call));
   }
   co_await kubectl::read_concurrently(call.host().loop, std::move(reads));
   co_return state;
@@ -69,7 +78,7 @@ Task<Json> workloads_of(Call& call, CancelPtr cancel, const char* kinds) {
 }
 
 Task<ReleaseState> read_release_state(Call& call, CancelPtr cancel) {
-  return read_state(call, std::move(cancel), call.text("wait") != "no");
+  return read_state(call, std::move(cancel), false);
 }
 
 Task<ReleaseState> state_before_change(Call& call) {

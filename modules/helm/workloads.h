@@ -21,7 +21,7 @@ struct ReleaseState {
 Task<ReleaseState> read_release_state(Call& call, CancelPtr cancel = nullptr);
 
 /// Reads both even if the call does not wait, and keeps the workloads for
-/// workloads_before_change(). Only in prepare.
+/// workloads_before_change(). Also throws as major_version(). Only in prepare.
 Task<ReleaseState> state_before_change(Call& call);
 /// Returns the workloads that the call has just read in prepare, or else workloads_of().
 Task<Json> workloads_before_change(Call& call);
