@@ -50,6 +50,13 @@ bool is_launched_later(const Json& job) {
   return setting(job, "Periodic").is_object() || setting(job, "ParameterizedJob").is_object();
 }
 
+bool is_scaled_to_zero(const Json& job) {
+  const Json& groups = setting(job, "TaskGroups");
+  return !groups.empty() && std::all_of(groups.begin(), groups.end(), [](const Json& group) {
+    return setting(group, "Count") == 0;
+  });
+}
+
 bool runs_to_completion(const Json& job) {
   return string_field(job, "Type").ends_with("batch") && !is_launched_later(job);
 }

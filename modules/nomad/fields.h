@@ -23,6 +23,8 @@ const Json& element_named(const Json& list, const std::string& name);
 const Json& element_with(const Json& list, const char* name, std::int64_t number);
 /// Returns whether a job is periodic or parameterized.
 bool is_launched_later(const Json& job);
+/// Returns whether every group of a job has the count 0.
+bool is_scaled_to_zero(const Json& job);
 /// Returns whether a stored job is a batch or sysbatch job that starts when it is registered.
 bool runs_to_completion(const Json& job);
 

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "engine/base/text/shown_text.h"
 #include "modules/declaration.h"
 #include "modules/nomad/fields.h"
@@ -79,6 +81,47 @@ std::vector<std::string> plan_lines(const JobFile& file, const Json& diff, const
   return lines;
 }
 
+Task<Json> request_plan(Agent& agent, std::string id, Json job) {
+  Json request = {{"Job", std::move(job)}, {"Diff", true}};
+  try {
+    co_return co_await agent.send("POST", job_path(id, "/plan"), std::move(request));
+  } catch (Error& error) {
+    error.effect = EffectDone::none;
+    throw;
+  }
+}
+
+/// Returns whether a plan keeps an allocation, or places one without a failure in its group.
+bool leaves_allocation(const Json& answer) {
+  const Json groups = groups_of(answer);
+  for (const auto& [name, counts] : groups.items()) {
+    const bool has_failure = field(field(answer, "FailedTGAllocs"), name.c_str()).is_object();
+    if (counts.contains("keep") || counts.contains("update") ||
+        (!has_failure && (counts.contains("create") || counts.contains("replace")))) {
+      return true;
+    }
+  }
+  return false;
+}
+
+/// Returns why no node accepts any group of a system or sysbatch job; empty if a node does.
+Task<std::string> unmatched_nodes_text(Agent& agent, const JobFile& file, const Json& answer) {
+  if (leaves_allocation(answer) || is_scaled_to_zero(file.job)) {
+    co_return "";
+  }
+  // The plan of a rolling update tries only its first nodes. That of a new job tries all of them.
+  const std::string id = "runbook-placement-check";
+  Json copy = file.job;
+  copy["ID"] = id;
+  const Json fresh = co_await request_plan(agent, id, std::move(copy));
+  const Json groups = groups_of(fresh);
+  if (std::any_of(groups.begin(), groups.end(),
+                  [](const Json& counts) { return counts.contains("create"); })) {
+    co_return "";
+  }
+  co_return unplaced_job_text(field(fresh, "FailedTGAllocs"));
+}
+
 bool is_empty_plan(const Json& plan) {
   return field(plan, "changed") == false;
 }
@@ -115,14 +158,8 @@ Json next_launch_of(const Plan& plan) {
 }
 
 Task<Plan> plan_of(Agent& agent, const JobFile& file, const Json& versions) {
-  Json request = {{"Job", file.job}, {"Diff", true}};
   Plan plan;
-  try {
-    plan.answer = co_await agent.send("POST", job_path(file.id, "/plan"), std::move(request));
-  } catch (Error& error) {
-    error.effect = EffectDone::none;
-    throw;
-  }
+  plan.answer = co_await request_plan(agent, file.id, file.job);
   const std::string type = string_field(file.job, "Type");
   plan.index = number_in(plan.answer, "JobModifyIndex");
   const Json& diff = field(plan.answer, "Diff");
@@ -134,8 +171,11 @@ Task<Plan> plan_of(Agent& agent, const JobFile& file, const Json& versions) {
   if (plan.changed) {
     plan.differences = plan_lines(file, diff, versions);
   }
-  plan.unplaced =
-      unplaced_text(field(plan.answer, "FailedTGAllocs"), type == "system" || type == "sysbatch");
+  const bool is_system = type == "system" || type == "sysbatch";
+  plan.unplaced = unplaced_text(field(plan.answer, "FailedTGAllocs"), is_system);
+  if (is_system && plan.unplaced.empty()) {
+    plan.unplaced = co_await unmatched_nodes_text(agent, file, plan.answer);
+  }
   co_return plan;
 }
 

@@ -18,6 +18,7 @@ namespace {
 constexpr std::size_t kLinesOfError = 10;
 constexpr std::size_t kBytesOfLine = 300;
 constexpr std::size_t kBytesOfLongLine = 65'536;
+constexpr const char* kNoReadyNodes = "no nodes are ready in the job's datacenters and node pool";
 
 /// "memory" → " (999999 MB asked)", summed over the tasks of a group.
 std::string asked_for(const Json& failed, std::string_view dimension) {
@@ -59,7 +60,7 @@ std::string unplaced_group(const std::string& group, const Json& failed) {
     }
   }
   if (nodes == 0 && reasons.empty()) {
-    reasons.emplace_back("no nodes are ready in the job's datacenters and node pool");
+    reasons.emplace_back(kNoReadyNodes);
   }
   const std::int64_t more = number_in(failed, "CoalescedFailures");
   return fmt::format("group {} cannot be placed on {}{}{}{}", one_line(group),
@@ -98,6 +99,10 @@ bool is_troubled(const Json& allocation, const Json& state) {
 }
 
 }  // namespace
+
+std::string unplaced_job_text(const Json& failed_groups) {
+  return failed_groups.empty() ? kNoReadyNodes : unplaced_text(failed_groups);
+}
 
 std::string unplaced_text(const Json& failed_groups, bool is_system) {
   std::string text;

@@ -9,6 +9,8 @@ namespace runbook::nomad {
 /// out by ${node.class} = client, 1 with too little memory (999999 MB asked)". Empty if there are
 /// none. `is_system` is for a job on every node that fits, which leaves nodes out on purpose.
 std::string unplaced_text(const Json& failed_groups, bool is_system = false);
+/// The same for a system job that runs on no node. Nomad reports no failure if it had none to try.
+std::string unplaced_job_text(const Json& failed_groups);
 
 /// A task that fails or is not healthy.
 struct TaskProblem {

@@ -254,11 +254,7 @@ Verdict judge_alone(const JobVersion& version, const Json& job, const JobSnapsho
             .why = fmt::format("it was superseded by version {}",
                                number_in(now.versions.front(), "Version"))};
   }
-  const Json& groups = field(job, "TaskGroups");
-  const bool has_no_work = type == "batch" && !groups.empty() &&
-                           std::all_of(groups.begin(), groups.end(), [](const Json& group) {
-                             return field(group, "Count") == 0;
-                           });
+  const bool has_no_work = type == "batch" && is_scaled_to_zero(job);
   if (is_batch && allocations.empty() && !has_no_work) {
     return {.kind = Verdict::Kind::failed,
             .code = Code::nomad_not_found,
@@ -272,6 +268,43 @@ Verdict judge_alone(const JobVersion& version, const Json& job, const JobSnapsho
             .must_last = true};
   }
   return verdict;
+}
+
+Verdict judge_progress(const JobVersion& version, const JobSnapshot& now) {
+  const Json& deployment = element_with(now.deployments, "JobSpecModifyIndex", version.index);
+  if (has_ended(string_field(deployment, "Status"))) {
+    return judge_deployment(version, deployment, now);
+  }
+  Verdict undecided = judge_evaluations(now);
+  if (!deployment.is_null()) {
+    Verdict verdict = judge_deployment(version, deployment, now);
+    verdict.unplaced = undecided.unplaced;
+    if (verdict.kind == Verdict::Kind::waits && !undecided.unplaced.empty()) {
+      verdict.why += "; " + undecided.unplaced;
+    }
+    return verdict;
+  }
+  if (!undecided.why.empty()) {
+    return undecided;
+  }
+  const Json& job = element_with(now.versions, "JobModifyIndex", version.index);
+  if (job.is_null()) {
+    return {.kind = Verdict::Kind::failed,
+            .code = now.versions.empty() ? Code::nomad_not_found : Code::nomad_changed,
+            .why = now.versions.empty() ? "the job no longer exists"
+                                        : "it was superseded by newer versions"};
+  }
+  return judge_alone(version, job, now);
+}
+
+/// Nomad considers a system job finished even if no node has accepted it.
+bool is_system_job_without_nodes(const JobVersion& version, const JobSnapshot& now) {
+  const Json& job = element_with(now.versions, "JobModifyIndex", version.index);
+  return string_field(job, "Type") == "system" && job == now.versions.front() &&
+         !flag_in(job, "Stop") && !is_scaled_to_zero(job) && allocations_of(version, now).empty() &&
+         std::none_of(now.allocations.begin(), now.allocations.end(), [](const Json& allocation) {
+           return string_field(allocation, "DesiredStatus") == "run";
+         });
 }
 
 }  // namespace
@@ -310,30 +343,18 @@ std::string repeated_allocations(const JobVersion& version, const JobSnapshot& n
 }
 
 Verdict judge(const JobVersion& version, const JobSnapshot& now) {
-  const Json& deployment = element_with(now.deployments, "JobSpecModifyIndex", version.index);
-  if (has_ended(string_field(deployment, "Status"))) {
-    return judge_deployment(version, deployment, now);
-  }
-  Verdict undecided = judge_evaluations(now);
-  if (!deployment.is_null()) {
-    Verdict verdict = judge_deployment(version, deployment, now);
-    verdict.unplaced = undecided.unplaced;
-    if (verdict.kind == Verdict::Kind::waits && !undecided.unplaced.empty()) {
-      verdict.why += "; " + undecided.unplaced;
-    }
+  Verdict verdict = judge_progress(version, now);
+  if (verdict.kind != Verdict::Kind::done || !is_system_job_without_nodes(version, now)) {
     return verdict;
   }
-  if (!undecided.why.empty()) {
-    return undecided;
-  }
-  const Json& job = element_with(now.versions, "JobModifyIndex", version.index);
-  if (job.is_null()) {
-    return {.kind = Verdict::Kind::failed,
-            .code = now.versions.empty() ? Code::nomad_not_found : Code::nomad_changed,
-            .why = now.versions.empty() ? "the job no longer exists"
-                                        : "it was superseded by newer versions"};
-  }
-  return judge_alone(version, job, now);
+  const auto newest = std::max_element(
+      now.evaluations.begin(), now.evaluations.end(), [](const Json& left, const Json& right) {
+        return number_in(left, "CreateIndex") < number_in(right, "CreateIndex");
+      });
+  const std::string why = newest == now.evaluations.end()
+                              ? "it is not placed on any node"
+                              : unplaced_job_text(field(*newest, "FailedTGAllocs"));
+  return {.why = why, .unplaced = why};
 }
 
 }  // namespace runbook::nomad

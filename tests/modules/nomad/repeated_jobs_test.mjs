@@ -99,6 +99,41 @@ test('nomad jobs', async (t) => {
     });
   }
 
+  await scenario('a system job that fits no node is rejected, and its running version stays', async (project) => {
+    function writeSystemJob(Type, ...kernels) {
+      const Tasks = [{ Name: 'agent', Driver: 'raw_exec', Config: { command: '/bin/sleep', args: ['900'] }, Resources: { CPU: 10, MemoryMB: 16 } }];
+      const TaskGroups = kernels.map((RTarget, index) => ({ Name: `g${index}`, Tasks, Constraints: [{ LTarget: '${attr.kernel.name}', Operand: '=', RTarget }] }));
+      project.write('job.json', JSON.stringify({ Job: { ID: project.id, Type, TaskGroups } }));
+    }
+    async function rejects(call, message) {
+      writeRecipe(project, [call]);
+      assert.match(await project.run(1), message);
+      await project.exits(0, 'runbook cancel @last');
+    }
+    const UNPLACED = /cannot be placed: group g0 .*filtered by .*linx/;
+    for (const Type of ['sysbatch', 'system']) {
+      writeSystemJob(Type, 'linx');
+      await rejects(RUN, UNPLACED);
+    }
+    await rejects(`n:run_job { 'job.json', wait_for_nodes = '1s' }`, /is registered, but not ready .*group g0 .*filtered by .*linx/);
+
+    // A group for other nodes is normal.
+    writeSystemJob('system', 'linux', 'windows');
+    writeRecipe(project, [`n:run_job { 'job.json', wait = false }`]);
+    await project.run(0);
+    const allocations = `nomad job allocs -t '{{range .}}{{.DesiredStatus}}{{end}}' ${project.id}`;
+    await project.sh(`until ${allocations} | grep -q run; do sleep 0.2; done`);
+    await project.run(0);
+
+    writeSystemJob('system', 'linx', 'windows');
+    await rejects(RUN, UNPLACED);
+    writeSystemJob('system', 'linux');
+    project.write('job.json', project.read('job.json').replace('"Type"', '"Datacenters":["nowhere"],"Type"'));
+    await rejects(RUN, /cannot be placed: no nodes are ready in the job's datacenters/);
+    assert.equal((await project.sh(allocations)).trim(), 'run');
+    await project.sh(`nomad job stop -detach ${project.id}`);
+  });
+
   await scenario('stop_job fails for a job that runs only in another namespace', async (project) => {
     await project.sh('nomad namespace apply staging');
     const stop = (options = '') => `n:stop_job { '${project.id}', ${options} }`;
