@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <cstddef>
 #include <utility>
+#include <variant>
 
 #include "engine/base/advice_text.h"
+#include "engine/journal/shown_step.h"
 #include "engine/view/resume_table.h"
 #include "engine/view/wording.h"
 
@@ -26,7 +28,24 @@ void PlainView::begun(const std::string& run) {
   transitions_.begun(run);
 }
 
+void PlainView::note_escaped_path(const std::string& path, const RunState& state) {
+  if (path.find('%') != std::string::npos) {
+    shown_paths_[path] = shown_step(state, path);
+  }
+}
+
+const std::string& PlainView::shown_path(const std::string& path) const {
+  const auto shown = shown_paths_.find(path);
+  return shown == shown_paths_.end() ? path : shown->second;
+}
+
 void PlainView::event(const Event& event, const RunState& state) {
+  note_escaped_path(event.step, state);
+  if (std::holds_alternative<event::SessionStarted>(event.payload)) {
+    for (const StepState& step : state.steps) {
+      note_escaped_path(step.path, state);
+    }
+  }
   if (const auto said = transitions_.of(event, state)) {
     print_transition(format_line(event.time, said->what, said->text, said->color), event, state);
   }
@@ -66,11 +85,13 @@ void PlainView::report(const Notice& notice, bool /*is_essential*/) {
 }
 
 void PlainView::log(const std::string& step, const std::string& text) {
-  print_message("log", step.empty() ? text : step + ": " + text);
+  print_message("log", step.empty() ? text : shown_path(step) + ": " + text);
 }
 
 void PlainView::resume(const KeptSteps& kept) {
-  for (const auto& [label, text] : resume_rows(kept)) {
+  KeptSteps shown = kept;
+  shown.next = shown_path(kept.next);
+  for (const auto& [label, text] : resume_rows(shown)) {
     print_message(label, text);
   }
 }

@@ -1,6 +1,7 @@
 #pragma once
 // Shows one line for each transition: what a log of a run looks like.
 
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -43,6 +44,8 @@ class PlainView : public View {
   const EndingPrinter& ending() const { return ending_; }
 
  private:
+  void note_escaped_path(const std::string& path, const RunState& state);
+  const std::string& shown_path(const std::string& path) const;
   std::string format_line(Timestamp time, std::string_view label, std::string_view text,
                           Color color = Color::none) const;
 
@@ -50,6 +53,8 @@ class PlainView : public View {
   ProgressLines progress_;
   EndingPrinter ending_;
   Transitions transitions_;
+  /// The result of shown_step() for each path with an escape, for lines that come without a state.
+  std::map<std::string, std::string> shown_paths_;
   PromptLine asked_;
   VerboseLines verbose_{*redactor, output_.style};
 };

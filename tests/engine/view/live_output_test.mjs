@@ -105,6 +105,16 @@ describe('live output', { concurrency: 4 }, () => {
     assert.doesNotMatch(await shows(terminal, /exit 0/), /%2F/);
   });
 
+  test('plain output names an item in the same way in every line', async (t) => {
+    const project = projectWith(t, `step('50%2F', function() log 'literal' end)
+      each('load', { 'data/a.csv' }, function() log 'loading' sh { 'test -e ready', reads = true } end)`);
+    const first = await project.exits(1, 'run', 'r.lua');
+    assert.match(first, /log +50%2F: literal/);
+    assert.match(first, /log +load\/data\/a\.csv: loading/);
+    project.write('ready', '');
+    assert.match(await project.exits(0, 'resume'), /next +load\/data\/a\.csv/);
+  });
+
   test('a long loop keeps the output of ten items, and CI keeps none', async (t) => {
     const loop = `each('item', { ${[...'abcdefghijkl'].map((name) => `'${name}'`)} }, function() sh 'echo printed' end)`;
     assert.equal((await shows(inTree(projectWith(t, loop)), /exit 0/)).match(/printed/g).length, 10);
