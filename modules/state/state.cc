@@ -1,7 +1,10 @@
 // Project state: named values that outlive a run.
 
+#include <fmt/core.h>
+
 #include <algorithm>
 
+#include "engine/base/secrets/secret.h"
 #include "engine/base/secrets/secret_name.h"
 #include "engine/base/text/normal_form.h"
 #include "engine/base/text/shown_text.h"
@@ -45,7 +48,23 @@ Task<Json> get(Call& call) {
   co_return call.has("default") ? call.options().at("default") : Json();
 }
 
+/// The journal masks the URL passwords of a run's inputs. The project state cannot, because other
+/// runs read it. Call::state_put() rejects secrets itself.
+void reject_url_password(Call& call) {
+  const SecretVault* secrets = call.host().secrets;
+  const Json& options = call.options();
+  if (secrets == nullptr || secrets->redactor().redact(options) == options ||
+      secrets->is_masked_in(dump_json(options))) {
+    return;
+  }
+  refuse(Code::value_not_data,
+         fmt::format("{}: the project state would store the password of a URL in plain text",
+                     secrets->redactor().redact(std::string_view(call.text("key")))),
+         "save the URL without \"user:password@\", or the name of its variable instead");
+}
+
 Task<Json> put(Call& call) {
+  reject_url_password(call);
   std::string key = co_await known_key(call);
   call.state_put(std::move(key), call.options().at("value"));
   co_return call.options().at("value");

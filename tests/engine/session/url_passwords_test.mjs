@@ -67,9 +67,26 @@ test('a password that a command inherits reaches neither a log, a result, an att
   assert.equal(await project.sh(`grep -rl ${PASSWORD} .runbook || :`), '');
 });
 
-test('the project state keeps a URL whole, and only its listings mask the password', async (t) => {
-  const project = new Project(t, { DATABASE_URL: URL });
-  project.write('r.lua', `${PARAMETER} step('save', function() require('state').put('db', url) end)`);
+for (const args of ["'db', url", "'db', { urls = { env 'DATABASE_URL' } }", "'db', { [url] = true }", "'migrated/' .. url, true"]) {
+  test(`the project state rejects the password of an input: put(${args})`, async (t) => {
+    const project = new Project(t, { DATABASE_URL: URL });
+    const save = (put) => project.write('r.lua', `${PARAMETER} step('save', function() require('state').put(${put}) end)`);
+    save(args);
+    for (const command of ['plan', 'run']) {
+      const shown = await project.exits(1, command, 'r.lua');
+      assert.match(shown, /password of a URL/);
+      assert.ok(!shown.includes(PASSWORD), shown);
+    }
+    save(`'db', (url:gsub('//[^/]*@', '//'))`);
+    await project.exits(0, 'resume');
+    assert.equal(await project.exits(0, 'state', 'db'), 'postgres://db/shop\n');
+    assert.equal(await project.sh(`grep -rl ${PASSWORD} .runbook || :`), '');
+  });
+}
+
+test("the project state keeps a URL from the recipe's source whole, and only its listings mask the password", async (t) => {
+  const project = new Project(t, { OTHER_URL: 'postgres://app:another@db/shop' });
+  project.write('r.lua', `${PARAMETER.replace("env = 'DATABASE_URL'", `default = '${URL}'`)} step('save', function() require('state').put('db', url) end)`);
   await project.exits(0, 'run', 'r.lua');
   assert.match(await project.exits(0, 'state'), /app:\[secret\]@db/);
   assert.equal(await project.exits(0, 'state', 'db'), `${URL}\n`);
