@@ -191,8 +191,10 @@ std::vector<std::string> ProtectedValues::logins() const {
   return texts;
 }
 
+// A password in a query can start with another one, so the longer one comes first.
 void ProtectedValues::protect_logins_in(std::string& text) {
-  for (auto& [plain, login] : logins_) {
+  for (auto entry = logins_.rbegin(); entry != logins_.rend(); ++entry) {
+    auto& [plain, login] = *entry;
     if (text.find(plain) == std::string::npos) {
       continue;
     }

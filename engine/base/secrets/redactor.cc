@@ -190,8 +190,7 @@ void Redactor::add(std::string_view name, std::string_view value) {
   SecretSearch& search = automaton_->search;
   const bool is_login = name == kUrlLoginName;
   search.names.emplace_back(name);
-  search.masks.push_back(is_login ? mask_url_passwords(Json(value)).get<std::string>()
-                                  : fmt::format("[secret {}]", name));
+  search.masks.push_back(is_login ? mask_login_text(value) : fmt::format("[secret {}]", name));
   for (const std::string& form : secret_forms(value)) {
     (is_login ? search.logins : search.exact).add(form, id);
   }

@@ -14,7 +14,7 @@ namespace runbook::lua {
 /// recorded with a password keeps its name.
 inline std::string masked_item_key(const RunState& state, const std::string& loop,
                                    const std::string& key) {
-  const bool is_kept = key.find('@') == std::string::npos ||
+  const bool is_kept = key.find("://") == std::string::npos ||
                        state.find_step(join_path(loop, escape_key(key))) != nullptr;
   return is_kept ? key : mask_url_passwords(key).get<std::string>();
 }

@@ -48,6 +48,28 @@ for (const [source, head, env, ...args] of [
   });
 }
 
+for (const [form, url, masked, head = PARAMETER] of [
+  ['in the query', `postgres://db/shop?user=app&password=${PASSWORD}&sslmode=require`, 'postgres://db/shop?user=app&password=[secret]&sslmode=require'],
+  ['after a semicolon', `jdbc:sqlserver://db;password=${PASSWORD};user=app`, 'jdbc:sqlserver://db;password=[secret];user=app'],
+  ['with a slash', `postgres://app:a/${PASSWORD}/b@db/shop`, 'postgres://app:[secret]@db/shop'],
+  ['with a slash in a param.url', `postgres://app:a/${PASSWORD}@db/shop`, 'postgres://app:[secret]@db/shop', PARAMETER.replace('string', 'url')],
+  ['that starts with another one', `redis://c?password=x redis://d?password=x${PASSWORD}`, 'redis://d?password=[secret]'],
+]) {
+  test(`a password ${form} is neither stored nor shown, and a resume gets it`, async (t) => {
+    const project = projectWith(t, `${head} each('use', { url }, function() end)`, { DATABASE_URL: url });
+    let shown = await project.exits(1, 'run', 'r.lua');
+    shown += await project.exits(0, 'logs');
+    assert.ok(shown.includes(masked), shown);
+    delete project.env.DATABASE_URL;
+    project.write('ready', '');
+    shown += await project.exits(0, 'resume');
+    assert.equal(project.read('seen'), `${url} ${url}`);
+    shown += await project.exits(0, 'status', '@last', '--output', 'json');
+    assert.ok(!shown.includes(PASSWORD), shown);
+    assert.equal(await project.sh(`grep -rl ${PASSWORD} .runbook || :`), '');
+  });
+}
+
 test('a password that a command inherits reaches neither a log, a result, an attachment nor the name of an item', async (t) => {
   const project = new Project(t, { DATABASE_URL: URL });
   project.write('r.lua', `local sh = require('process').sh
@@ -87,6 +109,15 @@ test('a changed password is reported without either value', async (t) => {
   await project.exits(0, 'cancel', '@last', '--force');
 });
 
+test('the query of a param.url keeps the name of its secret', async (t) => {
+  const url = `postgres://db/shop?password=${PASSWORD}`;
+  const project = new Project(t, { DATABASE_URL: url });
+  project.write('r.lua', `${PARAMETER.replace('string', 'url')} step('s', function() attach('r.lua', { caption = url }) end) output { url = url }`);
+  const shown = await project.exits(0, 'run', 'r.lua') + await project.exits(0, 'report', '@last', '--file', '-');
+  assert.match(shown, /password=\[secret url\.query\.password\]/);
+  assert.doesNotMatch(shown, /hunter2|\[secret\] url/);
+});
+
 test('a common word as the password affects no other text', async (t) => {
   const project = new Project(t, { DATABASE_URL: 'postgres://postgres:postgres@db/postgres' });
   project.write('r.lua', `${PARAMETER}
@@ -98,7 +129,11 @@ test('a common word as the password affects no other text', async (t) => {
   assert.match(output, /url: +postgres:\/\/postgres:\[secret[^\]]*\]@db\/postgres\n/);
 });
 
-for (const url of ['ssh://git@example.com/a:b@c', 'http://host:8080?mail=a@b', 'http://[::1]:80/@me', 'redis://app:@db']) {
+for (const url of [
+  'ssh://git@example.com/a:b@c', 'http://host:8080?mail=a@b', 'http://[::1]:80/@me', 'redis://app:@db',
+  'oci://registry:5000/app@sha256:0a', 'git+ssh://git@example.com:org/app@v1', 'mongodb://a:27017,b:27017/shop?appName=a@b',
+  'ssh://host:org/app,ssh://git@host', 'alpine:3.18@sha256:0a', 'https://host/?reset_password=true&password=', 'form?password=shown',
+]) {
   test(`${url.replace(/[[\]]/g, '')} has no password`, async (t) => {
     const project = new Project(t, { DATABASE_URL: url });
     project.write('r.lua', `${PARAMETER} output { url = url }`);
