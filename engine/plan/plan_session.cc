@@ -40,18 +40,26 @@ void end_with_error(const DryRun& dry_run, RunReport report, Plan& plan) {
   }
 }
 
-void note_changed_inputs(Session& session, Plan& plan) {
-  for (std::string& note : session.inputs.compare()) {
-    plan.notes.push_back(Notice::note(std::move(note)));
-  }
-  for (const InputChange& change : input_changes(session.state(), InputHistory(session.state()))) {
+void note_outdated_steps(const RunState& state, Plan& plan) {
+  for (const InputChange& change : input_changes(state, InputHistory(state))) {
     if (change.cause != InputChange::Cause::code && change.cause != InputChange::Cause::value) {
-      plan.notes.push_back(Notice::note(change.text() + ". This plan keeps that work."));
+      Notice note = Notice::note(change.text() + ". This plan keeps that work.");
+      if (std::ranges::find(plan.notes, note.line(), &Notice::line) == plan.notes.end()) {
+        plan.notes.push_back(std::move(note));
+      }
     }
   }
 }
 
+void note_changed_inputs(Session& session, Plan& plan) {
+  for (std::string& note : session.inputs.compare()) {
+    plan.notes.push_back(Notice::note(std::move(note)));
+  }
+  note_outdated_steps(session.state(), plan);
+}
+
 Task<void> note_edits(CheckedRun& run, Plan& plan) {
+  note_outdated_steps(run.parts.journal.state(), plan);  // a `setup` may have had another result
   co_await run.edits.compare();
   if (Sentence text = run.edits.summary(); !text.empty()) {
     plan.notes.push_back(Notice::note(std::move(text)));

@@ -15,6 +15,7 @@
 #include "engine/base/path.h"
 #include "engine/base/text/utf8.h"
 #include "engine/files/inputs/exempt_files.h"
+#include "engine/files/inputs/setup_reads.h"
 #include "engine/journal/records/file_changes.h"
 #include "engine/journal/records/kinds.h"
 
@@ -90,6 +91,7 @@ UsedFiles::UsedFiles(const RunState& state, const InputHistory& history, const S
   for (const auto& input : records::kSetupInput.all(state)) {
     inputs.insert(input.first);
   }
+  std::ranges::move(setup_read_files(state), std::inserter(inputs, inputs.end()));
   for (const auto& write : records::kFileWriter.all(state)) {
     const StepState* step = state.find_step(write.scope);
     if (step != nullptr && step->state == State::ok && !write.value.is_state &&

@@ -17,6 +17,7 @@
 #include "engine/base/secrets/secret_parts.h"
 #include "engine/files/git/tracked_files.h"
 #include "engine/files/inputs/read_watch.h"
+#include "engine/files/inputs/setup_reads.h"
 #include "engine/io/process/added_variables.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/lua/calls/call_stack.h"
@@ -26,6 +27,7 @@ namespace runbook::lua {
 namespace {
 
 constexpr const char* kInRecipeSetup = "runbook.in_setup";
+constexpr const char* kSetupReads = "runbook.setup_reads";  // a table whose keys are the files
 
 bool is_call_of_module(const Attempt& attempt) {
   return attempt.replay && attempt.replay->running_body;
@@ -115,14 +117,66 @@ bool is_git_command(Call& call) {
   return argv != call.options().end() && !argv->empty() && argv->front() == "git";
 }
 
+bool runs_command_line(const Json& options) {
+  return options.contains("argv") || options.contains("script");
+}
+
+bool is_observable(const Session& session, Call& call) {
+  return !call.keeps() && call.host().answers == nullptr && !session.settings.root.empty();
+}
+
 const StepState* step_with_reads(const Session& session, const Scope* scope, Call& call) {
-  if (scope == nullptr || scope->mode != Mode::act || !scope->in_step() || call.keeps() ||
-      session.dry_run != nullptr || call.host().answers != nullptr ||
-      session.settings.root.empty() || is_ending(scope->attempt->path)) {
+  if (scope == nullptr || scope->mode != Mode::act || !scope->in_step() ||
+      session.dry_run != nullptr || !is_observable(session, call) ||
+      is_ending(scope->attempt->path)) {
     return nullptr;
   }
   const StepState* step = session.state().find_step(scope->attempt->path);
   return step == nullptr || only_waits(step->kind) ? nullptr : step;
+}
+
+/// Ends the observation of a command, and returns the tracked files that it has read.
+Task<CommandReads> tracked_reads(Session& session, Host& host,
+                                 std::shared_ptr<CommandReads> observed) {
+  auto& watch = host.of_session<ReadWatch>();
+  watch.drain();
+  CommandReads reads{.files = std::move(observed->files)};
+  observed.reset();
+  if (reads.empty()) {
+    co_return reads;
+  }
+  std::function<void()> keep_tracked = [&reads, &host] {
+    try {
+      const TrackedFiles tracked = host.workspace == JobWorkspace::none
+                                       ? list_tracked_files(host.root)
+                                       : list_installed_files(host.root);
+      std::erase_if(reads.files, [&](const std::string& name) { return !tracked.contains(name); });
+    } catch (const Error& error) {  // then all of them count
+      log_debug(error.message);
+    }
+  };
+  co_await watch.scan_checkout(session.loop, std::move(keep_tracked));
+  co_return reads;
+}
+
+Task<Json> observe_setup_command(lua_State* L, Session& session, Host& host, Task<Json> work) {
+  auto& watch = host.of_session<ReadWatch>();
+  std::shared_ptr<CommandReads> observed =
+      watch.begin_command(session.loop, host.root, host.run_folder);
+  Json result = co_await std::move(work);
+  watch.drain();
+  // `git status` and `git describe --dirty` read every file whose timestamp has changed.
+  const bool has_git_scanned = observed->certain_listings.has_value();
+  if (!has_git_scanned) {
+    const CommandReads reads = co_await tracked_reads(session, host, std::move(observed));
+    luaL_newmetatable(L, kSetupReads);
+    for (const std::string& file : reads.files) {
+      lua_pushboolean(L, 1);
+      lua_setfield(L, -2, file.c_str());
+    }
+    lua_pop(L, 1);
+  }
+  co_return result;
 }
 
 }  // namespace
@@ -148,7 +202,7 @@ void track_inputs(lua_State* L, Session& session, const Scope& scope, const Prim
     return;
   }
   const Attempt& attempt = *scope.attempt;
-  const bool is_command = options.contains("argv") || options.contains("script");
+  const bool is_command = runs_command_line(options);
   const bool uses_variables = is_command || !primitive.module->tools.empty();
   if (uses_variables && !scope.in_step()) {
     track_env_files(L, session, scope);
@@ -225,25 +279,33 @@ std::shared_ptr<CommandReads> begin_tool_reads(Session& session, const Scope& sc
 
 Task<void> end_tool_reads(Session& session, const Scope& scope, Host& host,
                           std::shared_ptr<CommandReads> observed) {
-  auto& watch = host.of_session<ReadWatch>();
-  watch.drain();
-  CommandReads reads{.files = std::move(observed->files)};
-  observed.reset();
-  if (reads.empty()) {
-    co_return;
+  CommandReads reads = co_await tracked_reads(session, host, std::move(observed));
+  if (!reads.empty()) {
+    session.inputs.add_reads(*session.state().find_step(scope.attempt->path), std::move(reads));
   }
-  std::function<void()> keep_tracked = [&reads, &host] {
-    try {
-      const TrackedFiles tracked = host.workspace == JobWorkspace::none
-                                       ? list_tracked_files(host.root)
-                                       : list_installed_files(host.root);
-      std::erase_if(reads.files, [&](const std::string& name) { return !tracked.contains(name); });
-    } catch (const Error& error) {  // then all of them count
-      log_debug(error.message);
-    }
-  };
-  co_await watch.scan_checkout(session.loop, std::move(keep_tracked));
-  session.inputs.add_reads(*session.state().find_step(scope.attempt->path), std::move(reads));
+}
+
+Task<Json> with_setup_reads(lua_State* L, Session& session, const Scope& scope, Call& call,
+                            Task<Json> work) {
+  const bool is_plan = session.dry_run != nullptr && !session.settings.resumed;
+  if (is_plan || scope.mode != Mode::look || scope.in_step() ||
+      !runs_command_line(call.options()) || !is_observable(session, call) ||
+      session.settings.replay_only || !is_in_recipe_setup(L)) {
+    return work;
+  }
+  return observe_setup_command(L, session, call.host(), std::move(work));
+}
+
+void end_setup_reads(lua_State* L, Session& session, const Json& result) {
+  std::set<std::string> files;
+  luaL_newmetatable(L, kSetupReads);
+  for (lua_pushnil(L); lua_next(L, -2) != 0; lua_pop(L, 1)) {
+    files.emplace(lua_tostring(L, -2));
+  }
+  lua_pop(L, 1);
+  lua_pushnil(L);
+  lua_setfield(L, LUA_REGISTRYINDEX, kSetupReads);
+  record_setup_reads(session.journal, session.vault, files, result);
 }
 
 CommandReads counted_reads(const Scope& scope, CommandReads reads) {

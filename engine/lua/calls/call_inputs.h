@@ -35,4 +35,11 @@ std::shared_ptr<CommandReads> begin_tool_reads(Session& session, const Scope& sc
 Task<void> end_tool_reads(Session& session, const Scope& scope, Host& host,
                           std::shared_ptr<CommandReads> observed);
 
+/// Returns `work`, which makes the call. If that is a command in the recipe's `setup`, it collects
+/// the tracked files that the command reads. Others are often credentials or live data.
+Task<Json> with_setup_reads(lua_State* L, Session& session, const Scope& scope, Call& call,
+                            Task<Json> work);
+/// Records those files when the outermost `setup` returns `result`.
+void end_setup_reads(lua_State* L, Session& session, const Json& result);
+
 }  // namespace runbook::lua

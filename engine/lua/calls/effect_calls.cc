@@ -7,6 +7,7 @@
 
 #include "engine/base/id.h"
 #include "engine/base/numbers/hash.h"
+#include "engine/lua/calls/call_inputs.h"
 #include "engine/lua/calls/call_token.h"
 #include "engine/lua/calls/child_recipe.h"
 #include "engine/lua/calls/file_recorder.h"
@@ -25,6 +26,7 @@
 #include "engine/lua/calls/told_calls.h"
 #include "engine/lua/calls/traced_calls.h"
 #include "engine/lua/calls/unusable.h"
+#include "engine/lua/state.h"
 #include "engine/lua/values.h"
 #include "engine/step/once_matching.h"
 #include "engine/step/replay/deployments.h"
@@ -50,7 +52,8 @@ struct EffectCalls::Asked {
 
 EffectCalls::EffectCalls(Scheduler& scheduler, Session& session, Host& host, Primitives& primitives,
                          MadeSecrets& secrets)
-    : session_(session),
+    : lua_(scheduler.state().main()),
+      session_(session),
       host_(host),
       primitives_(primitives),
       secrets_(secrets),
@@ -294,7 +297,8 @@ Task<Json> EffectCalls::run(AskedPtr asked, CancelPtr cancel, std::vector<Json> 
     } else {
       const MadeForReal made(asked->answers, asked->told, host_.loop.clock());
       Task<Json> work = run_and_record_files(session_, asked->scope, asked->primitive, call);
-      result = co_await with_log(call, std::move(work));
+      result = co_await with_log(
+          call, with_setup_reads(lua_, session_, asked->scope, call, std::move(work)));
       result = without_placeholders(session_.vault, std::move(result));
       if (!call.keeps()) {
         quote_secret_numbers(session_.vault, result);

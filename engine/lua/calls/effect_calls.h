@@ -76,6 +76,7 @@ class EffectCalls {
     return [this, &primitive](const std::string& url) { check_net(permissions_, primitive, url); };
   }
 
+  lua_State* lua_;
   Session& session_;
   Host& host_;
   Primitives& primitives_;

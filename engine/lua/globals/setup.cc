@@ -24,6 +24,9 @@ Task<Json> run_recipe_setup(Globals& globals, Ref function, Scope& scope) {
     throw;
   }
   set_in_recipe_setup(L, is_nested);
+  if (!is_nested) {
+    end_setup_reads(L, globals.session, result);
+  }
   if (globals.session.settings.resumed) {
     keep_setup_result(L, scope.path, result);
   }

@@ -31,3 +31,42 @@ for (const [name, [steps, correction, ...flags]] of Object.entries({
     assert.doesNotMatch(await project.exits(0, 'resume', ...flags), /setup read/);
   });
 }
+
+const command = (script, options = '') => `local conf = setup(function() return process.sh { '${script}', reads = true, ${options} }.text end)`;
+const FIRST_LINE = command('head -n 1 conf');
+
+test("a tracked file that a command has read asks once the setup's result differs", async (t) => {
+  const project = await corrected(t, `step('early', function() end) ${FIRST_LINE} ${WRITE}`, 'rm online; echo other >>conf', { conf: 'old\n' });
+  await project.exits(1, 'resume');
+  project.writeAll({ online: '', conf: 'new\n' });
+  const finding = /conf has changed since the recipe read it before "write"/;
+  assert.match(await project.exits(0, 'resume', '--dry-run'), finding);
+  const report = await project.exits(11, 'resume');
+  assert.match(report, finding);
+  await project.applyChange(report);
+  assert.equal(project.read('out'), 'new');
+});
+
+test('a loop whose keys are positions does not continue with a list that a command has read anew', async (t) => {
+  const loop = `local names = {} for name in conf:gmatch '%w+' do names[#names + 1] = name end
+    each('pay', names, { key = function(_, index) return index end }, function(name) process.sh('echo ' .. name .. ' >>out') end)`;
+  const project = await corrected(t, `${command('cat conf')} ${loop}`, 'echo new a b >conf', { conf: 'a b' });
+  assert.match(await project.exits(11, 'resume'), /conf has changed/);
+  assert.deepEqual(project.lines('out'), ['a', 'b']);
+});
+
+for (const [name, [steps, correction]] of Object.entries({
+  'an edit that leaves the result as it was': [`${FIRST_LINE} ${WRITE}`, 'echo other >>conf'],
+  'such an edit of a file that two setups read': [`${command('head -c 1 conf')} ${FIRST_LINE} ${WRITE}`, 'echo other >>conf'],
+  'another result from the same file': [`${command('cat conf; ls -d online || :')} ${WRITE}`, ':'],
+  "the run's own change": [`${FIRST_LINE} ${WRITE} step('bump', function() change 'echo new >conf' end)`, ':'],
+  'an untracked file': [`${command('cat .env')} ${WRITE}`, CORRECT],
+  'a file that is read with keep': [`${command('cat conf', "keep = 'token'")} step('s', function() change ':' end)`, 'echo new-token >conf'],
+  'a file that only Git has compared': [`step('touch', function() change 'touch -t 200001010000 conf' end) ${command('git status -s')} ${WRITE}`, 'echo new-token >conf'],
+})) {
+  test(`a command in setup causes no question for ${name}`, async (t) => {
+    const project = await corrected(t, steps, correction, { ...FILES, conf: 'old-token\n' });
+    assert.doesNotMatch(await project.exits(0, 'resume', '--dry-run'), /the recipe read it/);
+    await project.exits(0, 'resume');
+  });
+}
