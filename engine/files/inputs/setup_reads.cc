@@ -1,9 +1,11 @@
 #include "engine/files/inputs/setup_reads.h"
 
+#include <string_view>
+
 #include "engine/base/text/utf8.h"
 #include "engine/base/text/valid_text.h"
 #include "engine/journal/records/file_changes.h"
-#include "engine/journal/records/record.h"
+#include "engine/journal/records/kinds.h"
 
 namespace runbook {
 namespace {
@@ -14,7 +16,9 @@ struct SetupRead {
 };
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SetupRead, first_read, results)
 
-constexpr records::RunRecord<SetupRead> kSetupRead{"later sources", "setup read "};
+/// With a file's name, the key of its SetupRead in the run's memory. The keys of modules are
+/// hashes.
+constexpr std::string_view kSetupReadKey = "setup read ";
 
 }  // namespace
 
@@ -29,20 +33,25 @@ void record_setup_reads(Journal& journal, const SecretVault& vault,
     if (!is_utf8(file) || vault.is_masked_in(file) || records::kSetupInput.exists(state, file)) {
       continue;
     }
-    SetupRead read = kSetupRead.find(state, file).value_or(SetupRead{.first_read = state.last});
+    const std::string key = std::string(kSetupReadKey) + file;
+    const Json* known = records::kRunMemory.find(state, key);
+    SetupRead read =
+        known == nullptr ? SetupRead{.first_read = state.last} : known->get<SetupRead>();
     if (!read.results.insert(fingerprint).second) {
       continue;
     }
     const bool is_first_session = state.starts.empty() || read.first_read >= state.starts.back();
-    journal.append(is_first_session ? kSetupRead.event(read, file)
+    journal.append(is_first_session ? records::kRunMemory.event(Json(read), key)
                                     : records::kSetupInput.event({read.first_read}, file));
   }
 }
 
 std::vector<std::string> setup_read_files(const RunState& state) {
   std::vector<std::string> files;
-  for (const auto& read : kSetupRead.all(state)) {
-    files.push_back(read.first);
+  for (const auto& entry : records::kRunMemory.all(state)) {
+    if (entry.first.starts_with(kSetupReadKey)) {
+      files.push_back(entry.first.substr(kSetupReadKey.size()));
+    }
   }
   return files;
 }
