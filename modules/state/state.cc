@@ -60,7 +60,7 @@ void reject_url_password(Call& call) {
   refuse(Code::value_not_data,
          fmt::format("{}: the project state would store the password of a URL in plain text",
                      secrets->redactor().redact(std::string_view(call.text("key")))),
-         "save the URL without \"user:password@\", or the name of its variable instead");
+         "save the URL without its password, or the name of its variable instead");
 }
 
 Task<Json> put(Call& call) {

@@ -435,8 +435,8 @@ end
 G.sleep = host.sleep
 
 --- Runs a read-only function each time the run starts or resumes, before the next step executes.
---- The result is not recorded, and a changed result does not repeat finished steps. To make a resume stop for a
---- corrected file, read the file in a step.
+--- The result is not recorded, and a changed result does not repeat finished steps. A resume asks only if a
+--- file that the function has read was corrected.
 --- Errors: RB1214 · any error raised by the function
 --- ```lua
 --- local process = require 'process'
