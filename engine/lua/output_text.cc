@@ -285,6 +285,25 @@ void watch_output(lua_State* L, int index) {
   }
 }
 
+void require_complete_streams(lua_State* L, int index) {
+  if (!has_metatable(L, index, kOutputMetatable) || !are_output_reads_checked(L)) {
+    return;
+  }
+  index = absolute(L, index);
+  if (push_watched_fields(L, index)) {
+    const int fields = lua_gettop(L);
+    for (const bool is_stderr : {false, true}) {
+      const std::string flag =
+          is_stderr ? flag_of_stderr(L, index, fields) : flag_of_stdout(L, index, fields);
+      if ((flag == "truncated" || flag == "replaced") &&
+          !has_raw_flag(L, index, (flag + "_accepted").c_str())) {
+        reject_incomplete_stream(flag, is_stderr);
+      }
+    }
+  }
+  lua_pop(L, 1);
+}
+
 bool unwatch_output(lua_State* L, int index) {
   if (!has_metatable(L, index, kOutputMetatable)) {
     return false;

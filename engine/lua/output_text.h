@@ -20,6 +20,9 @@ bool are_output_reads_checked(lua_State* L);
 
 /// Watches the command result at `index` if one of its streams is incomplete.
 void watch_output(lua_State* L, int index);
+/// Throws Error(output_incomplete) if the value at `index` is a command result with a truncated or
+/// replaced stream, unless the recipe has tested that flag.
+void require_complete_streams(lua_State* L, int index);
 /// Puts all fields back into the table at `index`, for raw access. Returns whether it was watched.
 bool unwatch_output(lua_State* L, int index);
 /// Watches the value at `index`, and sets `*is_used` when its stdout is read or it is unwatched.

@@ -165,6 +165,9 @@ class Reader {
     luaL_checkstack(L_, 6, "value");
     parse_lazy(L_, index);
     require_complete_table(L_, index);
+    if (form_ == Form::plain) {  // the stored form becomes a command result again
+      require_complete_streams(L_, index);
+    }
     const bool was_watched = unwatch_output(L_, index);
     const int top = lua_gettop(L_);
     if (push_viewed(L_, index)) {

@@ -106,6 +106,9 @@ for (const [name, read, problem] of [
   ['truncated stderr', `tostring(process.sh [[${LONG} >&2; echo ERROR >&2]].stderr:find 'ERROR')`, /stderr that was truncated/],
   ['stderr that is truncated like stdout', `process.sh [[${LONG}; ${LONG} >&2]].stderr`, /stderr that was truncated/],
   ['truncated stderr of ssh', `ssh.sh { [[${LONG} >&2]], host = 'db' }.stderr`, /stderr that was truncated/],
+  ['truncated stdout through json.encode', `require('json').encode(process.sh [[${LONG}]])`, /stdout that was truncated/],
+  ['Latin-1 stderr through yaml.encode', `require('yaml').encode { list = { process.sh [[${LATIN_1} >&2]] } }`, /stderr that is not UTF-8/],
+  ['truncated stdout in a template', `require('template').render { text = '{{stdout}}', values = process.sh [[${LONG}]] }`, /stdout that was truncated/],
   ['Latin-1 stdout after a test of the other flag', `(function(r) return r.truncated or r.text:upper() end)(process.sh [[${LATIN_1}]])`, /not UTF-8/],
 ]) {
   test(`reading ${name} fails`, async (t) => {
@@ -136,7 +139,7 @@ test('only an untested read of truncated stdout fails', async (t) => {
     if tested.truncated then fs.write('b', tested.stdout) end
     local fields = {}
     for name in pairs(tested) do fields[name] = true end
-    assert(fields.stdout and fields.truncated)
+    assert(fields.stdout and fields.truncated and #require('json').encode(tested) > 2 ^ 20)
     fs.write('c', process.sh [[echo 42; ${LONG}]].stdout:match '^%d+')`));
   assert.match(await run(project, 1), /RB0617[^]*r\.lua:10/);
   assert.deepEqual([project.read('a'), project.read('b').length, project.exists('c')], ['whole\n', 1 << 20, false]);
