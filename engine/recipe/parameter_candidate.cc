@@ -28,7 +28,7 @@ ParameterReading read_candidate_data(const Parameter& parameter, const Json& dat
     reading = read_parameter_text(parameter, origin.env->value, {});
   }
   return reading.problem.empty()
-             ? reading
+             ? std::move(reading)
              : read_parameter_as_written(parameter, data, origin.written().spelling, {});
 }
 

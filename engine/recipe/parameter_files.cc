@@ -12,6 +12,7 @@
 #include "engine/base/formats/toml.h"
 #include "engine/base/formats/yaml_reader.h"
 #include "engine/base/fs/text_file.h"
+#include "engine/base/json_field.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/base/text/utf8.h"
 
@@ -142,7 +143,7 @@ WrittenValue FileValue::written() const {
 }
 
 std::string FileValue::defect(EnvRules rules) const {
-  if (has_ciphertext(file->is_env ? Json(env->value) : file->data.value(key, Json()))) {
+  if (file->is_env ? has_ciphertext(env->value) : has_ciphertext(field_or_null(file->data, key))) {
     return fmt::format("is still encrypted with SOPS: pass the output of sops --decrypt {}",
                        shell_word(file->name));
   }

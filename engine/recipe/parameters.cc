@@ -13,7 +13,6 @@
 #include "engine/base/fs/file.h"
 #include "engine/base/fs/local_path.h"
 #include "engine/base/fs/text_file.h"
-#include "engine/base/input_size.h"
 #include "engine/base/parse_budget.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/base/text/suggestion.h"
@@ -28,6 +27,9 @@
 
 namespace runbook {
 namespace {
+
+/// A session has up to eight copies of the parameters, and should fit into 1 GB.
+constexpr std::size_t kLargestParameterTree = std::size_t{96} << 20U;
 
 class Check {
  public:
@@ -120,7 +122,7 @@ class Check {
   /// Returns null if it cannot be read, which is a problem if it `is_needed`.
   const ParameterFile* load(const GivenFile& given, bool is_needed) {
     try {
-      const ParseBudget budget(kLargestInput, "the file");
+      const ParseBudget budget(kLargestParameterTree, "the file");
       return &files_.emplace_back(read_parameter_file(given, given_.rules));
     } catch (const Error& error) {
       if (is_needed) {
@@ -339,16 +341,17 @@ class Check {
       add_problem(parameter.name, problem_with_source(reading.problem, candidate));
       return;
     }
+    std::ranges::move(secret_parts(parameter, reading.value), std::back_inserter(checked_.secrets));
     // The recipe's own default is in the stored form already; what others wrote is plain.
     const bool plain = parameter.type == ParameterType::json && candidate.source != "default";
-    checked_.values[parameter.name] = plain ? lua::escape_keys(reading.value) : reading.value;
+    checked_.values[parameter.name] =
+        plain ? lua::escape_keys(std::move(reading.value)) : std::move(reading.value);
     checked_.sources[parameter.name] = candidate.source;
     if (!candidate.replaced.empty()) {
       checked_.notices.push_back(
           replaced_parameter_text(parameter, candidate.source, candidate.replaced,
                                   std::get_if<std::string>(&candidate.value), root_));
     }
-    std::ranges::move(secret_parts(parameter, reading.value), std::back_inserter(checked_.secrets));
   }
 
   bool is_set(const std::string& name) const {

@@ -38,7 +38,7 @@ struct GivenParameters {
   /// Where the arguments were typed; empty: their relative paths start at the root.
   std::filesystem::path directory = {};
   Json typed_paths = {};  ///< on resume: CheckedParameters::typed_paths of earlier sessions
-  Json recorded = Json::object();  ///< on resume: the values of the latest session
+  Json recorded = Json::object();  ///< on resume: the paths of the latest session
   Profile* profile = nullptr;
   std::set<std::string> frozen = {};  ///< on resume: these ignore the profile and environment
   std::map<std::string, std::string> prompted = {};  ///< by name; used if no source has a value

@@ -10,6 +10,7 @@
 
 #include "engine/base/advice_text.h"
 #include "engine/base/error.h"
+#include "engine/base/json_field.h"
 #include "engine/base/secrets/secret_parts.h"
 #include "engine/base/secrets/url_logins.h"
 #include "engine/base/text/shown_text.h"
@@ -21,16 +22,15 @@
 namespace runbook {
 namespace {
 
-/// Returns the values that a new run needs besides this command's -p and -P. The others are null.
-Json restart_values(Json recorded, const Inputs& inputs, bool is_job) {
+/// Returns the values that a new run needs besides this command's -p and -P.
+Json restart_values(const Json& recorded, const Inputs& inputs, bool is_job) {
+  Json values = Json::object();
   for (const auto& entry : recorded.items()) {
-    if (!is_job && is_typed_source(string_field(inputs.sources, entry.key().c_str()))) {
-      entry.value() = nullptr;
-    } else {
-      entry.value() = inputs.values.value(entry.key(), Json());
+    if (is_job || !is_typed_source(string_field(inputs.sources, entry.key().c_str()))) {
+      values[entry.key()] = field_or_null(inputs.values, entry.key());
     }
   }
-  return recorded;
+  return values;
 }
 
 /// The last answer starts the new run. A dry run only plans that, and so cancels nothing.
@@ -89,7 +89,7 @@ bool has_other_value(const Parameter& parameter, const RecordedParameters& recor
                                : recorded.values.contains(name) ||
                                      (may_be_unset(parameter) && !recorded.awaits_first_session);
   return is_compared && !parameter.may_change && !recorded.fingerprints.contains(name) &&
-         inputs.values.value(name, Json()) != recorded.values.value(name, Json());
+         field_or_null(inputs.values, name) != field_or_null(recorded.values, name);
 }
 
 std::string parameter_change_text(const Parameter& parameter, const Json& before,
@@ -147,7 +147,7 @@ void reject_changed_values(const Header& header, const RunOptions& options,
     if (!has_other_value(parameter, recorded, inputs)) {
       continue;
     }
-    changes[name] = parameter_change_text(parameter, recorded.values.value(name, Json()), inputs);
+    changes[name] = parameter_change_text(parameter, field_or_null(recorded.values, name), inputs);
     const std::string& source = string_field(inputs.sources, name.c_str());
     const auto is_source = [&](const GivenFile& file) { return source == "file " + file.name(); };
     is_typed =

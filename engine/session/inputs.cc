@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "engine/base/advice_text.h"
+#include "engine/base/json_field.h"
 #include "engine/base/secrets/secret_forms.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/base/text/valid_text.h"
@@ -38,7 +39,7 @@ GivenParameters given_by(const RunOptions& options) {
 }
 
 /// Values in clear → what the recipe may see.
-Inputs conceal(const CheckedParameters& checked, const std::vector<Parameter>& declared,
+Inputs conceal(CheckedParameters checked, const std::vector<Parameter>& declared,
                SecretVault& vault) {
   Inputs inputs;
   std::set<std::string, std::less<>> supplied;  // each session anew, and never kept
@@ -59,7 +60,7 @@ Inputs conceal(const CheckedParameters& checked, const std::vector<Parameter>& d
       inputs.url_secrets[vault.add_made(secret.name, secret.value)] = secret.value;
     }
   }
-  inputs.values = vault.conceal(checked.values);
+  inputs.values = vault.conceal(std::move(checked.values));
   inputs.sources = checked.sources;
   inputs.notices.assign(checked.notices.begin(), checked.notices.end());
   if (!checked.relative_paths.empty()) {
@@ -72,8 +73,8 @@ Inputs conceal(const CheckedParameters& checked, const std::vector<Parameter>& d
 /// The same value, spelled as it is read today.
 bool is_same(const Parameter& declared, const Json& recorded, const Json& given,
              const std::filesystem::path& root, SecretVault& vault) {
-  const ParameterReading reading = read_parameter_data(declared, recorded, root);
-  return recorded == given || (reading.problem.empty() && vault.conceal(reading.value) == given);
+  ParameterReading reading = read_parameter_data(declared, recorded, root);
+  return reading.problem.empty() && vault.conceal(std::move(reading.value)) == given;
 }
 
 /// Whether a value in clear is another one than that of the record. False without a record.
@@ -162,7 +163,7 @@ Inputs resolved_inputs(const Header& header, const RunOptions& options,
     throw;
   }
   take_as_first_read(checked, declared, given, recorded, options.base(), vault);
-  Inputs inputs = conceal(checked, declared, vault);
+  Inputs inputs = conceal(std::move(checked), declared, vault);
   for (const auto& [name, submitted] : options.submitted_values.items()) {
     const std::string& source = string_field(inputs.sources, name.c_str());
     // A job receives the values of -P in a temporary file.
@@ -187,10 +188,10 @@ void match_recorded_values(Inputs& inputs, const Header& header, const RunOption
   const Json relative_now = inputs.paths.value("relative", Json::object());
   for (const Parameter& parameter : header.parameters) {
     const std::string& name = parameter.name;
-    const Json before = recorded.values.value(name, Json());
+    const Json& before = field_or_null(recorded.values, name);
     if (!inputs.values.contains(name) && recorded.values.contains(name)) {
       inputs.kept_sources.emplace(name, "default");
-    } else if (!before.is_null()) {
+    } else if (!before.is_null() && before != inputs.values.at(name)) {
       const bool is_same_path = relative_now.contains(name) && !is_typed_parameter(options, name) &&
                                 relative_now.at(name) == relative_before.value(name, Json());
       if (is_same_path ||
@@ -259,7 +260,7 @@ Inputs resumed_inputs(const Header& header, const RunOptions& options, const Run
       previous[name].value = value;
     }
   }
-  recorded.values = vault.from_references(recorded.values);
+  recorded.values = vault.from_references(std::move(recorded.values));
   recorded.overriding = overriding_parameters(header, previous, vault);
   const bool can_restart = options.once_for.empty() && !created.once_for.is_string() &&
                            !runs_on_cluster(state) && !refusal_to_restart(state, options.run);
@@ -267,7 +268,7 @@ Inputs resumed_inputs(const Header& header, const RunOptions& options, const Run
   inputs.previous = std::move(previous);
   inputs.current = context_parameters(header, options, inputs, vault);
   for (const auto& [name, value] : inputs.values.items()) {
-    if (inputs.current.contains(name) && value != recorded.values.value(name, Json())) {
+    if (inputs.current.contains(name) && value != field_or_null(recorded.values, name)) {
       replace_recorded_path(paths.record, inputs, name,
                             options.root != paths.record.value("root", created.root));
     }

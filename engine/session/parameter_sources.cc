@@ -200,10 +200,12 @@ bool is_typed_parameter(const RunOptions& options, const std::string& name) {
 Json prepare_resumed_parameters(std::vector<Parameter>& declared, GivenParameters& given,
                                 const RecordedParameters& recorded, const RunOptions& options) {
   given.is_resume = true;
-  given.recorded = recorded.values;
   given.typed_paths = recorded.paths.value("typed", Json());
   ResumedParameters resumed(given, recorded, options);
   for (Parameter& parameter : declared) {
+    if (holds_paths(parameter) && recorded.values.contains(parameter.name)) {
+      given.recorded[parameter.name] = recorded.values.at(parameter.name);
+    }
     resumed.prepare(parameter);
   }
   resumed.add_files();

@@ -81,15 +81,15 @@ std::string start_arguments(const EngineParts& parts, const OpenedRun& run, RunO
   }
   options.parameter_files = inputs.files;
   const std::set<std::string> supplied = keep_repeatable_arguments(options, inputs);
-  Json values = inputs.values;
-  for (const auto& entry : values.items()) {
-    const std::string& name = entry.key();
+  Json values = Json::object();
+  for (const auto& [name, value] : inputs.values.items()) {
     if (options.submission == 0 && supplied.contains(name)) {
-      entry.value() = nullptr;  // `options` has it
-    } else if (parts.vault.to_references(entry.value()) != entry.value()) {
-      const bool was_typed =
-          inputs.current.contains(name) && is_typed_source(inputs.current.at(name).source);
-      entry.value() = was_typed ? Json("...") : Json();
+      continue;  // `options` has it
+    }
+    if (parts.vault.to_references(value) == value) {
+      values[name] = value;
+    } else if (inputs.current.contains(name) && is_typed_source(inputs.current.at(name).source)) {
+      values[name] = "...";
     }
   }
   std::vector<Parameter> declared =
@@ -162,7 +162,7 @@ event::ValueRecorded language_rules_event() {
 }
 
 void record_start(EngineParts& parts, const OpenedRun& run, const RunOptions& options,
-                  const Inputs& inputs, const SessionContext& context) {
+                  const Inputs& inputs, SessionContext& context) {
   Journal& journal = parts.journal;
   const bool was_blank = is_blank(journal.state());
   const bool completes_inputs = awaits_first_session(journal.state());
@@ -231,6 +231,7 @@ void record_start(EngineParts& parts, const OpenedRun& run, const RunOptions& op
     started.options["undo"] = parts.vault.conceal(options.reason);
   }
   store_context(started, context, journal.state().created);
+  context.parameters.reset();
   journal.append(std::move(started));
   if (was_blank) {
     journal.append(language_rules_event());

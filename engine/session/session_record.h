@@ -16,9 +16,10 @@ event::RunCreated creation_event(const OpenedRun& run, const RunOptions& options
 /// Returns the event by which a new run follows this version's rules for Lua values.
 event::ValueRecorded language_rules_event();
 
-/// Records that the session begins, and before that the run, if it is new.
+/// Records that the session begins, and before that the run, if it is new. Releases the parameters
+/// of `context`, which may be large.
 void record_start(EngineParts& parts, const OpenedRun& run, const RunOptions& options,
-                  const Inputs& inputs, const SessionContext& context);
+                  const Inputs& inputs, SessionContext& context);
 
 /// Returns whether null fields read as nil. In runs that version 0.1.0 began they are `data.null`.
 bool hides_null_fields(const RunState& state);

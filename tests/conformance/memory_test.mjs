@@ -59,7 +59,7 @@ test('data that exceeds the default limit is rejected before it uses 512 MB', as
   const { input, lua } = READERS['fs.csv of 10 columns'];
   await assertRejected(readerProject(t, input() + input().replace(/^.*\n/, '').repeat(3), lua), 'run', 'r.lua');
   await assertRejected(readerProject(t, `- ${list()}`, READERS['yaml.decode'].lua), 'run', 'r.lua');
-  const { code, output } = await capped(readerProject(t, `{"data":[${list()},${list()}]}`, '0'), 'run', 'r.lua', '-P', 'input.json');
+  const { code, output } = await capped(readerProject(t, `{"data":[${list()},${list()},${list()}]}`, '0'), 'run', 'r.lua', '-P', 'input.json');
   assert.equal(code, 2, output);
   assert.match(output, /RB0103.*has too many values.*param.path/s);
 });

@@ -3,6 +3,8 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <memory>
+#include <utility>
 
 #include <lua.hpp>
 
@@ -104,8 +106,9 @@ int global_recipe(Globals& globals, lua_State* L) {
         } else {
           parameters = co_await globals.hooks.recipe();
         }
-        const Scheduler::Push give = [parameters](lua_State* state) {
-          push(state, parameters);
+        const auto shared = std::make_shared<const Json>(std::move(parameters));
+        const Scheduler::Push give = [shared](lua_State* state) {
+          push(state, *shared);
           push_read_only(state, -1, "parameter");
           lua_remove(state, -2);
           return 1;

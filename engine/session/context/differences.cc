@@ -50,6 +50,9 @@ void compare_named_values(DifferenceKind kind, const std::optional<Map>& before,
     };
     const bool looks_equal = before->contains(name) && after->contains(name) &&
                              compared_part(before->at(name)) == compared_part(after->at(name));
+    if (looks_equal && kind != DifferenceKind::variable) {
+      continue;
+    }
     const bool is_unset = display(*before) == "not set" && display(*after) == "not set";
     if ((!looks_equal && !is_unset) ||
         (kind == DifferenceKind::variable && display(*before) == SessionContext::kSecret)) {
