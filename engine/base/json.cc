@@ -146,8 +146,7 @@ class Builder {
     }
     Json& parent = *open_.back();
     if (parent.is_array()) {
-      parent.push_back(std::move(value));
-      return parent.back();
+      return ParseBudget::append(parent, std::move(value));
     }
     return parent[key_] = std::move(value);
   }

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -11,6 +12,7 @@ namespace runbook {
 namespace {
 
 constexpr std::size_t kAllocationOverhead = 16;
+constexpr std::size_t kValueBytes = sizeof(Json) * 3 / 2;  // an array has spare capacity
 
 ParseBudget*& current_parse_budget() {
   thread_local ParseBudget* budget = nullptr;
@@ -47,7 +49,7 @@ void ParseBudget::charge(std::size_t bytes) {
 }
 
 void ParseBudget::charge_value(const Json& value) {
-  std::size_t bytes = sizeof(Json) * 3 / 2;  // an array has spare capacity
+  std::size_t bytes = kValueBytes;
   if (value.is_string()) {
     bytes += sizeof(std::string) + kAllocationOverhead +
              string_heap_bytes(value.get_ref<const std::string&>());
@@ -69,6 +71,16 @@ void ParseBudget::charge_lookahead(std::size_t bytes) {
     budget->lookahead_ += bytes;
     budget->check();
   }
+}
+
+Json& ParseBudget::append(Json& list, Json value) {
+  auto& items = list.get_ref<Json::array_t&>();
+  const ParseBudget* budget = current_parse_budget();
+  if (budget != nullptr && items.size() == items.capacity()) {
+    const std::size_t affordable = (budget->limit_ - budget->used_) / kValueBytes + 1;
+    items.reserve(items.size() + std::min(items.size(), affordable));
+  }
+  return items.emplace_back(std::move(value));
 }
 
 void ParseBudget::check() const {

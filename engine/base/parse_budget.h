@@ -32,6 +32,8 @@ class ParseBudget {
   static void charge_key(std::string_view key);
   /// Charges memory that the parser releases when it produces its next value.
   static void charge_lookahead(std::size_t bytes);
+  /// Appends a charged value. The list does not reserve more items than the budget can still hold.
+  static Json& append(Json& list, Json value);
 
  private:
   void check() const;

@@ -10,7 +10,7 @@ namespace runbook {
 namespace {
 
 Json decode(Call& call) {
-  return parse_toml(call.text("text"), call.text_or("name", "text"));
+  return parse_toml(string_field(call.options(), "text"), call.text_or("name", "text"));
 }
 
 }  // namespace

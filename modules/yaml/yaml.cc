@@ -23,11 +23,12 @@ Json encode_all(Call& call) {
 }
 
 Json decode(Call& call) {
-  return parse_verbatim_yaml(call.text("text"), call.text_or("name", "text"));
+  return parse_verbatim_yaml(string_field(call.options(), "text"), call.text_or("name", "text"));
 }
 
 Json decode_all(Call& call) {
-  return parse_verbatim_yaml_documents(call.text("text"), call.text_or("name", "text"));
+  return parse_verbatim_yaml_documents(string_field(call.options(), "text"),
+                                       call.text_or("name", "text"));
 }
 
 Json set_yaml_value(Call& call) {

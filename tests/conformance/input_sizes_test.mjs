@@ -11,17 +11,23 @@ const filled = (start, item, end) => start + item.repeat((LIMIT - start.length -
 const READERS = {
   csv: { lua: `fs.csv 'input'`, memory: '512MB', dense: [() => filled('a,b\n', '1,\n', ''), () => filled('a', ',', '\n')] },
   json: { lua: `json.decode(fs.read 'input')`, dense: [() => filled('[', '{},', '1]')] },
-  toml: { lua: `toml.decode(fs.read 'input').rows`, ordinaryBytes: 8e6, dense: [() => filled('rows = [', '1,', '1]')] },
+  yaml: { lua: `yaml.decode(fs.read 'input')`, memory: '512MB', dense: [() => filled('[', '1,', '1]'), () => filled('', '- a\n', '')] },
+  words: { lua: `fs.rows 'input'`, memory: '512MB', ordinaryBytes: 48e6, dense: [() => filled('', '1\n', '')] },
+  toml: { lua: `toml.decode(fs.read 'input').rows`, memory: '850MB', dense: [() => filled('rows = [', '1,', '1]')] },
 };
 
-async function read(t, { lua, memory = '256MB' }, input, { cpuSeconds = 'unlimited', args = [] } = {}) {
+function capped(project, args, cpuSeconds = 'unlimited') {
+  const script = `ulimit -d 976562; ulimit -t ${cpuSeconds}; exec "$@"`;
+  return project.start('sh', '-c', script, '-', runbook, ...args, '--output', 'quiet').ended;
+}
+
+async function read(t, { lua, memory = '256MB' }, input, { cpuSeconds, args = [] } = {}) {
   const project = new Project(t);
   project.write('input', input);
   project.write('r.lua', `recipe { limits = { lua_time = '120s', memory = '${memory}' } }
 local fs, json, toml, yaml = require 'fs', require 'json', require 'toml', require 'yaml'
 step('read', function() fs.write('result', tostring(#${lua})) end)`);
-  const script = `ulimit -d 976562; ulimit -t ${cpuSeconds}; exec "$@"`;
-  const ended = await project.start('sh', '-c', script, '-', runbook, 'run', 'r.lua', '--output', 'quiet', ...args).ended;
+  const ended = await capped(project, ['run', 'r.lua', ...args], cpuSeconds);
   return { ...ended, result: project.read('result') };
 }
 
@@ -40,6 +46,37 @@ for (const [format, reader] of Object.entries(READERS)) {
     }
   });
 }
+
+function parameterProject(t, list) {
+  const project = new Project(t);
+  project.write('p.json', `{"rows":${list}}`);
+  project.write('r.lua', `local p = recipe { limits = { lua_time = '120s' }, params = { rows = param.json {} } }
+local fs = require 'fs'
+step('read', function() fs.write('result', fs.read 'online' .. #p.rows) end)`);
+  return project;
+}
+
+// The parsed size of each list is just below the limit.
+for (const [name, sample] of [
+  ['ordinary rows', () => sampleRows('json', 14e6)],
+  ['empty objects', () => ({ text: `[${'{},'.repeat(1_139_999)}{}]`, count: 1_140_000 })],
+]) {
+  test(`a run with a parameter file of ${name} starts and resumes`, async (t) => {
+    const { text, count } = sample();
+    const project = parameterProject(t, text);
+    assert.match((await capped(project, ['run', 'r.lua', '-P', 'p.json'])).output, /RB0801.*online/s);
+    project.write('online', '');
+    const { output } = await capped(project, ['resume', '@last']);
+    assert.equal(project.read('result'), String(count), output);
+  });
+}
+
+test('a parameter file with too many values gets RB0103', async (t) => {
+  for (const list of [sampleRows('json', LIMIT - 20).text, `[${'1,'.repeat(LIMIT / 2 - 20)}1]`]) {
+    const { output } = await capped(parameterProject(t, list), ['run', 'r.lua', '-P', 'p.json']);
+    assert.match(output, /RB0103.*has too many values/s);
+  }
+});
 
 test('an input above the size limit is rejected within two CPU seconds', async (t) => {
   const input = Buffer.alloc(LIMIT + 1, '1\n');

@@ -14,6 +14,8 @@ const row = (i) => ({
 const FORMATS = {
   csv: { start: `${Object.keys(row(0))}\n`, line: (i) => `${Object.values(row(i))}\n`, end: '' },
   json: { start: '[', line: (i) => `${i > 0 ? ',' : ''}\n${JSON.stringify(row(i))}`, end: ']' },
+  yaml: { start: '', line: (i) => Object.entries(row(i)).map(([key, value], n) => `${n > 0 ? ' ' : '-'} ${key}: ${value}\n`).join(''), end: '' },
+  words: { start: '', line: (i) => `${Object.values(row(i)).join(' ')}\n`, end: '' },
   toml: { start: '', line: (i) => `[[rows]]\n${Object.entries(row(i)).map(([key, value]) => `${key} = ${JSON.stringify(value)}\n`).join('')}`, end: '' },
 };
 

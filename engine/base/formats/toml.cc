@@ -42,26 +42,30 @@ Json text_of(const Date& date) {
   return text.str();
 }
 
-Json to_json(std::string_view name, const toml::node& node, std::size_t depth);
+// These functions empty the tables and arrays that they convert. The result is smaller, and reuses
+// that memory.
 
-Json table_to_json(std::string_view name, const toml::table& table, std::size_t depth) {
+Json to_json(std::string_view name, toml::node& node, std::size_t depth);
+
+Json table_to_json(std::string_view name, toml::table& table, std::size_t depth) {
   Json value = Json::object();
-  for (const auto& [key, item] : table) {
-    value[std::string(key.str())] = to_json(name, item, depth + 1);
+  for (auto entry = table.begin(); entry != table.end(); entry = table.erase(entry)) {
+    value[std::string(entry->first.str())] = to_json(name, entry->second, depth + 1);
   }
   return value;
 }
 
-Json array_to_json(std::string_view name, const toml::array& array, std::size_t depth) {
+Json array_to_json(std::string_view name, toml::array& array, std::size_t depth) {
   Json value = Json::array();
-  for (const toml::node& item : array) {
-    value.push_back(to_json(name, item, depth + 1));
+  value.get_ref<Json::array_t&>().resize(array.size());
+  for (; !array.empty(); array.pop_back()) {
+    value[array.size() - 1] = to_json(name, array.back(), depth + 1);
   }
   return value;
 }
 
 /// `depth` is the number of tables and arrays around the node.
-Json to_json(std::string_view name, const toml::node& node, std::size_t depth) {
+Json to_json(std::string_view name, toml::node& node, std::size_t depth) {
   if (depth == kDeepestToml && !node.is_value()) {
     refuse_toml_nesting(name, node.source().begin.line);
   }
@@ -113,10 +117,10 @@ std::size_t opaque_length(std::string_view text) {
   return std::min(at, text.size());
 }
 
-/// Charges the node that this character starts, both in the tree of toml++ and in ours.
+/// Charges the node that this character starts in the tree of toml++.
 void charge_toml_node(char c) {
   constexpr std::size_t kItemBytes = 112;
-  constexpr std::size_t kEntryBytes = 320;
+  constexpr std::size_t kEntryBytes = 208;
   if (c == ',' || c == '.') {
     ParseBudget::charge(kItemBytes);
   } else if (c == '=' || c == '[' || c == '{') {
@@ -155,7 +159,8 @@ Json parse_toml(std::string_view text, std::string_view what) {
   check_input_size(text, what, Code::toml_invalid);
   check_nesting(text, what);
   try {
-    return table_to_json(what, toml::parse(text), 0);
+    toml::table table = toml::parse(text);
+    return table_to_json(what, table, 0);
   } catch (const toml::parse_error& error) {
     const std::string_view reason = left_from_page(text, error.source().begin.line);
     Error wrong = invalid(what, error.source(), reason.empty() ? error.description() : reason);

@@ -230,7 +230,7 @@ class Reader final : public YAML::EventHandler {
     Open& parent = open_.back();
     parent.size += size;
     if (parent.value.is_array()) {
-      parent.value.push_back(std::move(value));
+      ParseBudget::append(parent.value, std::move(value));
       return;
     }
     if (!parent.key) {

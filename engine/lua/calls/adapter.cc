@@ -76,7 +76,7 @@ struct Adapter::Impl {
   TracedSpec traced_spec(lua_State* L, const Primitive& primitive);
   void check_input(const Primitive& primitive, const Json& options);
   int invoke(lua_State* L, const Primitive& primitive);
-  Json compute(Scope& scope, const Function& function, const Json& options);
+  Json compute(Scope& scope, const Function& function, Json options);
   Task<Json> compute_apart(Scope& scope, const Function& function, Json options);
   Task<Json> wait_for(Scope& scope, const Primitive& primitive, Json options, Caller caller);
   bool has_secrets(const Json& options) const;
@@ -252,8 +252,8 @@ int Adapter::Impl::invoke(lua_State* L, const Primitive& primitive) {
       }
       const Watchdog::InPrimitive running(primitive.name.c_str());
       if (!push_decoded_json(state, session.vault, primitive, options)) {
-        push_result(state, compute(scheduler.scope(), function, options),
-                    function.tagged ? Form::stored : Form::plain);
+        const Json result = compute(scheduler.scope(), function, std::move(options));
+        push_result(state, result, function.tagged ? Form::stored : Form::plain);
       }
       return 1;
     });
@@ -299,14 +299,14 @@ bool Adapter::Impl::has_secrets(const Json& options) const {
 
 // Pure primitives: no scope rules. Those that look at text get secret values, and what they return
 // is a secret again. The others write text around secrets, or read it.
-Json Adapter::Impl::compute(Scope& scope, const Function& function, const Json& options) {
-  const auto compute_with = [&](const Json& given) {
-    LiveCall call(session, &scope, host, given, scope.cancel, {}, {});
+Json Adapter::Impl::compute(Scope& scope, const Function& function, Json options) {
+  const auto compute_with = [&](Json given) {
+    LiveCall call(session, &scope, host, std::move(given), scope.cancel, {}, {});
     const ParseBudget budget(parse_limit(call), function.name);
     return function.compute(call);
   };
   if (!has_secrets(options)) {
-    return compute_with(options);
+    return compute_with(std::move(options));
   }
   if (!function.reveals) {
     return compute_around_numbers(session.vault, function, options, [&](const Json& given) {
