@@ -138,9 +138,10 @@ class Reader final : public YAML::EventHandler {
   }
 
   void OnSequenceStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
-                       YAML::EmitterStyle::value) override {
+                       YAML::EmitterStyle::value style) override {
     check_tag(mark, tag, "seq");
     open(mark, Json::array(), anchor);
+    open_.back().is_block = style == YAML::EmitterStyle::Block;
   }
   void OnSequenceEnd() override { close(); }
   void OnMapStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
@@ -230,6 +231,8 @@ class Reader final : public YAML::EventHandler {
     Open& parent = open_.back();
     parent.size += size;
     if (parent.value.is_array()) {
+      constexpr std::size_t kIndentMarkerBytes = 48;  // yaml-cpp keeps one for each such item
+      ParseBudget::charge(parent.is_block ? kIndentMarkerBytes : 0);
       ParseBudget::append(parent.value, std::move(value));
       return;
     }
