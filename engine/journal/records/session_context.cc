@@ -46,6 +46,26 @@ SessionContext stored_context(const Json& json, const event::RunCreated& created
   return context;
 }
 
+/// Omits the parameter values that `known` has.
+Json context_json(const SessionContext& context, const Json& known) {
+  Json json{{"parameters", Json::object()}};
+  if (context.parameters) {
+    for (const auto& [name, parameter] : *context.parameters) {
+      Json& stored = json["parameters"][name];
+      stored["source"] = parameter.source;
+      if (!known.contains(name) || known.at(name) != parameter.value) {
+        stored["value"] = parameter.value;
+      }
+      write_if_set(stored, "overridden", parameter.overridden);
+    }
+  }
+  write_if_set(json, "options", context.options);
+  write_if_set(json, "variables", context.variables);
+  write_if_set(json, "cluster", context.cluster);
+  write_if_set(json, "git", context.git);
+  return json;
+}
+
 [[noreturn]] void reject_stored_context() {
   throw Error(Code::journal_corrupt, "the recorded context of a session is invalid");
 }
@@ -67,16 +87,7 @@ void from_json(const Json& json, GitState& value) {
 }
 
 void to_json(Json& json, const SessionContext& value) {
-  json = Json{{"parameters", Json::object()}};
-  for (const auto& [name, parameter] : value.parameters.value_or(SessionContext::Parameters())) {
-    Json& stored = json["parameters"][name];
-    stored = Json{{"value", parameter.value}, {"source", parameter.source}};
-    write_if_set(stored, "overridden", parameter.overridden);
-  }
-  write_if_set(json, "options", value.options);
-  write_if_set(json, "variables", value.variables);
-  write_if_set(json, "cluster", value.cluster);
-  write_if_set(json, "git", value.git);
+  json = context_json(value, Json::object());
 }
 
 std::string parameter_summary(const Json& value) {
@@ -98,14 +109,7 @@ std::string commit_summary(const GitState& git) {
 
 void store_context(event::SessionStarted& started, const SessionContext& context,
                    const event::RunCreated& created) {
-  Json json = context;
-  for (const auto& entry : json["parameters"].items()) {
-    const auto original = created.parameters.find(entry.key());
-    if (original != created.parameters.end() && *original == entry.value().at("value")) {
-      entry.value().erase("value");
-    }
-  }
-  started.options["context"] = std::move(json);
+  started.options["context"] = context_json(context, created.parameters);
 }
 
 event::ValueRecorded git_end_event(const RunState& state, const GitState& git) {

@@ -34,21 +34,21 @@ const StepState* first_step_at(const RunState& state, std::string_view path) {
 /// A path that has moved with the project is unchanged, and so is the default of a new parameter.
 bool has_other_parameter_values(const RunState& state, const SessionContext& before,
                                 const SessionContext::Parameters& now, const std::string& root) {
-  Json values = state.created.parameters.is_object() ? state.created.parameters : Json::object();
-  for (const auto& [name, parameter] : before.parameters.value_or(SessionContext::Parameters())) {
-    values[name] = parameter.value;
-  }
   std::vector<PrefixChange> moves = {{state.created.root, root}};
   for (const SessionPlace& place : state.places) {
     moves.push_back({place.root, root});
   }
   std::erase_if(moves, [](const PrefixChange& move) { return move.from.empty(); });
   return std::ranges::any_of(now, [&](const auto& entry) {
-    const Json& value = entry.second.value;
-    if (!values.contains(entry.first)) {
-      return !value.is_null() && entry.second.source != "default";
+    const auto& [name, parameter] = entry;
+    const bool is_in_context = before.parameters && before.parameters->contains(name);
+    if (!is_in_context && !state.created.parameters.contains(name)) {
+      return !parameter.value.is_null() && parameter.source != "default";
     }
-    return replace_directories(values.at(entry.first), moves) != replace_directories(value, moves);
+    const Json& earlier =
+        is_in_context ? before.parameters->at(name).value : state.created.parameters.at(name);
+    return earlier != parameter.value &&
+           replace_directories(earlier, moves) != replace_directories(parameter.value, moves);
   });
 }
 

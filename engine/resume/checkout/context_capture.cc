@@ -249,6 +249,7 @@ std::vector<ContextDifference> establish_context(PreparedRun& run, const RunOpti
     previous->options.reset();
   }
   std::vector<ContextDifference> differences = context_differences(*previous, run.session_context);
+  previous->parameters.reset();  // they may be large
   if (options.purpose == Purpose::run && !options.follows_answer) {
     adapt_note_of_modified_files(run, options, previous->git.value_or(GitState()), differences);
   }
