@@ -1,7 +1,7 @@
 cmake_minimum_required(VERSION 3.22)
 # Lines and functions for a backtrace; -g would add variables and a quarter to the time of a build.
 set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2 -g1 -DNDEBUG" CACHE STRING "of a RelWithDebInfo build")
-project(runbook VERSION 0.7.0 LANGUAGES CXX)
+project(runbook VERSION 0.8.0 LANGUAGES CXX)
 
 # One configuration, no feature switches: every build of a version has the same features.
 if(NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYPES)

@@ -104,15 +104,15 @@ TEST_CASE("nothing typed shows the help and is a usage error", "[cli]") {
 
 TEST_CASE("version prints one line", "[cli]") {
   const Folder folder;
-  CHECK(run_runbook({"version"}, folder.path()).out == "runbook 0.7.0\n");
-  CHECK(run_runbook({"--version"}, folder.path()).out == "runbook 0.7.0\n");
+  CHECK(run_runbook({"version"}, folder.path()).out == "runbook 0.8.0\n");
+  CHECK(run_runbook({"--version"}, folder.path()).out == "runbook 0.8.0\n");
 }
 
 TEST_CASE("version prints the store formats on stderr, or as JSON", "[cli]") {
   const Folder folder;
   CHECK(run_runbook({"version"}, folder.path()).err == "store formats: SQLite 4, PostgreSQL 2\n");
   const Ran json = run_runbook({"version", "--output", "json"}, folder.path());
-  CHECK(json.out == R"({"v":1,"version":"0.7.0","store_formats":{"sqlite":4,"postgresql":2}})"
+  CHECK(json.out == R"({"v":1,"version":"0.8.0","store_formats":{"sqlite":4,"postgresql":2}})"
                     "\n");
   CHECK(json.err.empty());
 }

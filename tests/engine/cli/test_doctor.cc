@@ -52,7 +52,7 @@ TEST_CASE("doctor says that all is well and what it looked at", "[cli][doctor]")
   CHECK_THAT(ran.out, ContainsSubstring("ok     store      2 runs, readable and writable\n"));
   CHECK_THAT(ran.out, ContainsSubstring("ok     journals   9 events, all hash chains intact\n"));
   CHECK_THAT(ran.out, ContainsSubstring(" free for "));
-  CHECK_THAT(ran.out, ContainsSubstring("runbook 0.7.0, SQLite 3."));
+  CHECK_THAT(ran.out, ContainsSubstring("runbook 0.8.0, SQLite 3."));
   CHECK_THAT(ran.out, ContainsSubstring("LuaJIT 2.1"));
   CHECK_THAT(ran.out, ContainsSubstring("libcurl "));
   CHECK_THAT(ran.out, ContainsSubstring("ok     terminal   not a terminal"));
