@@ -374,10 +374,6 @@ class EvaluationPass {
 
 }  // namespace
 
-std::chrono::milliseconds evaluation_time(const EngineParts& parts, std::chrono::seconds base) {
-  return base + std::chrono::milliseconds(parts.journal.state().steps.size());
-}
-
 Evaluation evaluate_recipe(EvaluationContext& context, const EvaluatedRecipe& recipe) {
   Evaluation result;
   const std::clock_t start = std::clock();

@@ -69,7 +69,10 @@ struct Evaluation {
 };
 
 /// Returns a limit of processor time that grows with the run, so that only slow code reaches it.
-std::chrono::milliseconds evaluation_time(const EngineParts& parts, std::chrono::seconds base);
+inline std::chrono::milliseconds evaluation_time(const EngineParts& parts,
+                                                 std::chrono::seconds base) {
+  return base + std::chrono::milliseconds(parts.journal.state().steps.size());
+}
 
 struct EvaluationContext {
   EngineParts& parts;

@@ -176,12 +176,12 @@ TEST_CASE("What `runbook explain` has for a beginner to paste runs to its end", 
   }
 }
 
-/// Of a family whose calls need a cluster, a project or a node: its tests run each of them.
+/// The calls of these modules need a cluster, a project or a node, so their examples only load.
 bool needs_others(const Snippet& snippet) {
-  const std::set<std::string> families = {
-      "aws",  "chainlink", "compose", "consul",    "devspace", "docker",
-      "git",  "helm",      "kubectl", "minikube",  "nix",      "nomad",
-      "sops", "ssh",       "systemd", "terraform", "vault"};
+  const std::set<std::string> families = {"aws",      "chainlink", "compose", "consul", "devspace",
+                                          "docker",   "eth",       "git",     "helm",   "kubectl",
+                                          "minikube", "nix",       "nomad",   "sops",   "ssh",
+                                          "systemd",  "terraform", "vault"};
   if (snippet.place.starts_with("README.md:")) {
     return true;  // its recipe fails on purpose, and tests/docs runs it
   }
