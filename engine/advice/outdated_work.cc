@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <utility>
 
 #include "engine/advice/earlier_work.h"
+#include "engine/base/numbers/hash.h"
 #include "engine/base/path.h"
 #include "engine/journal/next_session.h"
 #include "engine/journal/records/edited_values.h"
@@ -28,28 +30,56 @@ bool has_value(const StepState& step) {
   return has_result(step.state) && !step.value.empty() && step.value.text() != "null";
 }
 
-void add_pieces(std::set<std::string>& keys, std::string_view text, std::string_view separators) {
+void erase_pieces(std::set<std::string>& keys, std::string_view text, std::string_view separators) {
   while (!text.empty()) {
     const std::size_t end = std::min(text.find_first_of(separators), text.size());
-    keys.insert(escape_key(text.substr(0, end)));
+    keys.erase(escape_key(text.substr(0, end)));
     text.remove_prefix(std::min(end + 1, text.size()));
   }
 }
 
-/// Adds every value of a result that a recipe could make the key of an item.
-void add_listed_keys(std::set<std::string>& keys, const Json& value) {
+/// Erases every value of a result that a recipe could make the key of an item.
+void erase_listed_keys(std::set<std::string>& keys, const Json& value) {
+  if (keys.empty()) {
+    return;
+  }
   if (value.is_structured()) {
     for (const auto& member : value.items()) {
       if (value.is_object()) {
-        keys.insert(escape_key(member.key()));
+        keys.erase(escape_key(member.key()));
       }
-      add_listed_keys(keys, member.value());
+      erase_listed_keys(keys, member.value());
     }
     return;
   }
   const std::string text = value.is_string() ? value.get<std::string>() : value.dump();
-  add_pieces(keys, text, "\r\n");
-  add_pieces(keys, text, "\r\n\t ,;");
+  erase_pieces(keys, text, "\r\n");
+  erase_pieces(keys, text, "\r\n\t ,;");
+}
+
+/// Returns the keys of the run's items that none of these steps has in its result. The last answer
+/// is cached, because one report asks many times, and a result can have millions of values.
+std::set<std::string> keys_unlisted_by(const RunState& state, const InputHistory::Steps& steps) {
+  thread_local std::pair<Digest, std::set<std::string>> last;
+  std::string question;
+  std::set<std::string> keys;
+  for (const StepState& step : state.steps) {
+    if (step.kind == Kind::item) {
+      question.append(*keys.emplace(last_segment(step.path)).first).push_back('/');
+    }
+  }
+  for (const StepState* step : steps) {
+    question.append(has_value(*step) ? to_hex(sha256(step->value.text())) : "");
+  }
+  if (const Digest digest = sha256(question); digest != last.first) {
+    for (const StepState* step : steps) {
+      if (has_value(*step)) {
+        erase_listed_keys(keys, step->value.parse());
+      }
+    }
+    last = {digest, std::move(keys)};
+  }
+  return last.second;
 }
 
 }  // namespace
@@ -113,9 +143,6 @@ void OutdatedSteps::add_outdated(const StepState& step) {
   outdated_.push_back(&step);
   add_with_ancestors(enclosing_paths_, parent_path(step.path));
   has_outdated_effect_ = has_outdated_effect_ || with_effects_.contains(step.path);
-  if (has_value(step)) {
-    add_listed_keys(listed_keys_, step.value.parse());
-  }
   for (std::string_view path = step.path; has_output(step) && !path.empty();) {
     path = parent_path(path);
     first_under_.try_emplace(path, &step);
@@ -168,11 +195,14 @@ const StepState* OutdatedSteps::earlier_outdated(const StepState& step) const {
 }
 
 // A corrected list keeps its finished items. One that is partly done may have the old content.
-bool OutdatedSteps::is_in_listed_item(const StepState& step) const {
+bool OutdatedSteps::is_in_listed_item(const StepState& step) {
   const bool has_kept_work = has_result(step.state) || has_finished_call(state_, step);
   for (const StepState* item = item_around(state_, &step); item != nullptr;
        item = item_around(state_, enclosing_step(state_, *item))) {
-    if (listed_keys_.contains(std::string(last_segment(item->path)))) {
+    if (!unlisted_keys_) {
+      unlisted_keys_ = keys_unlisted_by(state_, outdated_);
+    }
+    if (!unlisted_keys_->contains(std::string(last_segment(item->path)))) {
       return has_result(item->state) || !has_kept_work;
     }
   }

@@ -2,6 +2,7 @@
 // The steps that a correction has outdated, and the work that may depend on them.
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -42,7 +43,7 @@ class OutdatedSteps {
   bool applies_declared_input(const StepState& step) const;
   bool has_output(const StepState& step) const;
   const StepState* earlier_outdated(const StepState& step) const;
-  bool is_in_listed_item(const StepState& step) const;
+  bool is_in_listed_item(const StepState& step);
 
   const RunState& state_;
   InputHistory history_;
@@ -53,7 +54,7 @@ class OutdatedSteps {
   std::set<std::string_view> with_effects_;  ///< with the paths above them
   /// The first outdated step with a side effect or a result under each path, and under "".
   std::map<std::string_view, const StepState*> first_under_;
-  std::set<std::string> listed_keys_;
+  std::optional<std::set<std::string>> unlisted_keys_;  ///< computed at first use
   bool has_outdated_effect_ = false;
   bool has_consumers_ = false;
   bool has_listed_items_ = false;
