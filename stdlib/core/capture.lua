@@ -13,6 +13,7 @@ M.changed = native.opaque .. 'changed'
 
 local builtin = {} -- the label of each table and function that belongs to runbook
 local codes = {} -- by prototype
+local strings = {} -- the node of each string, because the rows of a table repeat many
 
 --- Iterates over nothing if the table's keys have no order.
 local function fields(value)
@@ -113,7 +114,8 @@ end
 local function visit(value, seen)
   local kind = type(value)
   if kind == 'string' then
-    return node('"' .. value)
+    strings[value] = strings[value] or node('"' .. value)
+    return strings[value]
   elseif kind == 'number' then
     return node('=' .. (tonumber(tostring(value)) == value and value or ('%.17g'):format(value)))
   elseif kind ~= 'table' and kind ~= 'function' and not M.unknowns[value] then

@@ -1,9 +1,14 @@
 // The part of step_comparison.h about the work that cannot be compared with an edited recipe.
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <cstddef>
 #include <map>
+#include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "engine/advice/kept_steps.h"
 #include "engine/base/path.h"
@@ -14,6 +19,22 @@
 
 namespace runbook {
 namespace {
+
+constexpr const char* kEditedRecipe = "the recipe";
+
+/// Names a result that a rerun has changed since the event; empty if there is none.
+std::string changed_result_since(const RunState& state, const RunVersions& versions,
+                                 Sequence event) {
+  for (const auto& [path, discarded] : versions.results) {
+    const StepState* step = state.find_step(path);
+    const auto former = discarded.upper_bound(event);
+    if (step != nullptr && has_result(step->state) && former != discarded.end() &&
+        former->second.finished < event && former->second.value.text() != step->value.text()) {
+      return fmt::format("the result of \"{}\"", path);
+    }
+  }
+  return {};
+}
 
 bool was_renamed_after_end(const std::map<std::string_view, Sequence>& renames,
                            const StepState& step) {
@@ -35,35 +56,36 @@ void StepComparison::find_doubted_steps(ComparedSteps& result) {
   for (const auto& [event, path] : context_.versions.new_paths) {
     renames[path] = event;
   }
+  const bool has_run_out = context_.has_run_out || context_.time_left.count() <= 0;
   doubted_.clear();
   for (const std::string& path : result.unreached) {
     const StepState& step = *state_.find_step(path);
     const auto session = std::ranges::upper_bound(state_.starts, history.current_at(step)) -
                          state_.starts.begin() - 1;
+    std::string change = kEditedRecipe;
     if (edited_sources(static_cast<std::size_t>(session)).empty()) {
       if (records::kEditedValues.find(state_, path).value_or(EditedValues()).names ==
-          doubt().names) {
+          std::vector{change}) {
         result.findings.try_emplace(path);  // the edit was reverted
       }
-      continue;
+      change = has_run_out
+                   ? changed_result_since(state_, context_.versions, history.current_at(step))
+                   : "";
     }
-    if (!was_renamed_after_end(renames, step) && step.state == State::ok &&
+    if (!change.empty() && !was_renamed_after_end(renames, step) && step.state == State::ok &&
         step.kind != Kind::wait &&
         (step.kind == Kind::gate || has_kept_output(state_, history, {path}))) {
-      doubted_.insert(path);
+      doubted_.emplace(path, std::move(change));
     }
   }
-}
-
-EditedValues StepComparison::doubt() const {
-  return {.found = state_.last + 1, .names = {"the recipe"}};
 }
 
 // Work that the recipe no longer requests is missing instead, which has its own question.
 bool StepComparison::record_doubts() {
   Session& session = context_.parts.session;
   bool has_recorded = false;
-  std::erase_if(doubted_, [&](const std::string& path) {
+  std::erase_if(doubted_, [&](const auto& entry) {
+    const std::string& path = entry.first;
     const StepState* step = state_.find_step(path);
     if (step == nullptr || step->state != State::ok) {
       return true;
@@ -79,7 +101,8 @@ bool StepComparison::record_doubts() {
     const EditedValues known = records::kEditedValues.find(state_, path).value_or(EditedValues());
     const bool is_known = known.found > current && !known.names.empty() && !known.is_allowed;
     if (current < state_.starts.back() && !is_known) {
-      session.journal.append(records::kEditedValues.event(doubt()), path);
+      const EditedValues doubt{.found = state_.last + 1, .names = {entry.second}};
+      session.journal.append(records::kEditedValues.event(doubt), path);
       has_recorded = true;
     }
     return true;

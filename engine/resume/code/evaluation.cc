@@ -383,6 +383,7 @@ Evaluation evaluate_recipe(EvaluationContext& context, const EvaluatedRecipe& re
     }
   } catch (const Error& error) {  // also ends a complete evaluation
     result.problem = error.message;
+    context.has_run_out |= error.code == Code::runaway || error.code == Code::out_of_memory;
   }
   context.time_left -= std::chrono::milliseconds((std::clock() - start) * 1000 / CLOCKS_PER_SEC);
   if (recipe.listing != EvaluatedRecipe::Listing::none) {

@@ -79,6 +79,7 @@ struct EvaluationContext {
   std::filesystem::path root;
   RunVersions versions{};
   ValueGraph graph{};
+  bool has_run_out = false;  ///< an evaluation has lacked time or memory
   /// Processor time for all evaluations.
   std::chrono::milliseconds time_left = evaluation_time(parts, std::chrono::seconds(5));
 };

@@ -65,7 +65,6 @@ class StepComparison {
   /// Returns the present text of the project's files whose code has changed since that session.
   const std::map<std::string, std::string>& edited_sources(std::size_t session) const;
   void find_doubted_steps(ComparedSteps& result);
-  EditedValues doubt() const;
   /// Returns the snapshots of the wanted gates, with all parameters of that session.
   std::map<std::string, ValueGraph::Id> approved_values(EvaluatedRecipe recipe,
                                                         std::size_t session);
@@ -82,7 +81,8 @@ class StepComparison {
   SourceReader source_;
   Json parameters_;
   EvaluationContext context_;
-  std::set<std::string> doubted_;  ///< until record_doubts()
+  /// By path, until record_doubts(): the name of the change that the step may have used.
+  std::map<std::string, std::string> doubted_;
   mutable std::map<std::size_t, std::map<std::string, std::string>> edited_sources_;
 };
 

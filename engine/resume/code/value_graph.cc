@@ -1,5 +1,7 @@
 #include "engine/resume/code/value_graph.h"
 
+#include <boost/container_hash/hash.hpp>
+
 #include "engine/base/secrets/credential_masker.h"
 #include "engine/journal/records/session_context.h"
 
@@ -18,6 +20,14 @@ std::string shown_scalar(const std::string& shape) {
 }
 
 }  // namespace
+
+std::size_t ValueGraph::NodeHash::operator()(const Node& node) const {
+  std::size_t hash = std::hash<std::string>()(node.first);
+  for (const auto& part : node.second) {
+    boost::hash_combine(hash, part.second);
+  }
+  return hash;
+}
 
 ValueGraph::Id ValueGraph::add(std::string shape, Parts parts) {
   const auto [entry, is_new] =

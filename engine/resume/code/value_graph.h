@@ -6,6 +6,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -34,13 +35,16 @@ class ValueGraph {
 
  private:
   using Node = std::pair<std::string, Parts>;
+  struct NodeHash {
+    std::size_t operator()(const Node& node) const;
+  };
   struct Search {
     ValueDifferences found;
     std::set<std::pair<Id, Id>> visited;
   };
   void compare(Id before, Id after, const std::string& name, bool is_named, Search& search) const;
 
-  std::map<Node, Id> ids_;
+  std::unordered_map<Node, Id, NodeHash> ids_;
   std::vector<const Node*> nodes_;
 };
 

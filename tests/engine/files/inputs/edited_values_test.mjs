@@ -201,6 +201,16 @@ for (const [body, cause] of [['n = 1', /takes too long/], ["n = n + 1 pcall(step
   });
 }
 
+for (const [value, code] of [['8081', 11], ['8080', 0]]) {
+  test(`a rerun that gives ${value} exits with ${code} if its users cannot be compared in time`, async (t) => {
+    const steps = `local port = step('read', function() return fs.read 'port' end)
+      while attach('r.lua').absent do end ${put('port')}`;
+    const project = await corrected(t, steps, `printf ${value} >port`, { port: '8080' });
+    const output = await project.exits(code, 'resume', '--rerun', 'read');
+    if (code !== 0) assert.match(output, /the result of "read" has changed since "s" used it/);
+  });
+}
+
 const COMPUTED = `local name = 'settings'\n${put('require(name).port')}`;
 const AFTER_READ = `step('outer', function() for _, name in ipairs(fs.glob 'conf') do
   step(name, function() change 'printf 8080 >out' end)
