@@ -5,6 +5,9 @@
 #include <cstddef>
 #include <cstdlib>
 
+#include <boost/algorithm/string/erase.hpp>
+#include <boost/algorithm/string/replace.hpp>
+
 #include "engine/base/text/valid_text.h"
 #include "engine/base/url.h"
 
@@ -47,8 +50,9 @@ constexpr std::array kSystemVariables{"ARM_SUBSCRIPTION_ID",
 
 /// Keeps only the fields of a query that select a database. `query` starts with its "?".
 std::string mask_query_fields(std::string_view query) {
-  constexpr std::array<std::string_view, 5> kSelecting{
-      "host=", "hostaddr=", "port=", "dbname=", "service="};
+  constexpr std::array<std::string_view, 11> kSelecting{
+      "host=",   "hostaddr=", "port=",   "dbname=",      "service=",      "options=",
+      "socket=", "database=", "schema=", "search_path=", "currentSchema="};
   std::string masked;
   while (!query.empty()) {
     masked += query.front();
@@ -59,6 +63,14 @@ std::string mask_query_fields(std::string_view query) {
     masked += selects ? field : "***";
   }
   return masked;
+}
+
+/// A setting such as sslmode selects no database, so it may be added or removed.
+std::string without_masked_fields(std::string url) {
+  boost::erase_all(url, "&***");
+  boost::replace_first(url, "?***&", "?");
+  boost::erase_first(url, "?***");
+  return url;
 }
 
 std::string with_relative_entries(std::string_view list, const std::string& root) {
@@ -125,6 +137,9 @@ SessionContext::Values system_variables(
         is_document || is_opaque || is_secret(name, value)
             ? SessionContext::kSecret
             : valid_text(mask_credentials(with_relative_entries(value, root.string() + "/")));
+    if (std::string_view(name) == kDatabaseUrl) {
+      variables[name] = without_masked_fields(variables[name]);
+    }
   }
   for (const auto& [name, value] : from_files) {
     const char* exported = std::getenv(name.c_str());

@@ -97,6 +97,18 @@ test('DATABASE_URL is compared without its password', async (t) => {
   assert.doesNotMatch(await project.sh('cat .runbook/*.db*'), /hunter/);
 });
 
+test('only the query fields of DATABASE_URL that select a database are compared', async (t) => {
+  const project = new InputProject(t, `${PLAIN} step('check', verify)`);
+  const resume = (query, code, ...args) => {
+    project.env.DATABASE_URL = `postgres://db/shop?${query}`;
+    return project.exits(code, ...args);
+  };
+  await resume('options=-csearch_path%3Dprod&password=hunter21', 1, 'run', 'r.lua');
+  await resume('sslmode=require&options=-csearch_path%3Dprod&password=hunter22', 1, 'resume');
+  assert.match(await resume('options=-csearch_path%3Dtest&password=hunter22', 12, 'resume'), /RB1233 .*search_path%3Dprod/);
+  assert.doesNotMatch(await project.sh('cat .runbook/*.db*'), /hunter/);
+});
+
 test('a parameter keeps the value of a DATABASE_URL that is absent now', async (t) => {
   const project = new InputProject(t, `${PLAIN} step('check', verify)`, {}, "params = { url = param.url { env = 'DATABASE_URL' } }");
   project.env.DATABASE_URL = 'postgres://staging/shop';
