@@ -275,7 +275,13 @@ Error rollout_failure(FanOut& all) {
   } else if (allowed > 0) {
     remark = fmt::format(" (max_failures allows {})", allowed);
   }
-  return all_failures(all.scope.path, std::move(all.failures), all.items.size(), remark);
+  Error error = all_failures(all.scope.path, std::move(all.failures), all.items.size(), remark);
+  if (!all.tolerated.empty()) {
+    error.hint =
+        "fix the cause of each failure. A resume retries the tolerated items only with "
+        "--retry-failed";
+  }
+  return error;
 }
 
 /// Gives the items their recorded names. In a resume, or below a skip, all count as requested at
