@@ -116,8 +116,9 @@ class PruneJudge {
       entry.kept = &kKeptInaccessible;
       entry.problem = error.message;
     }
+    // The versions that did not mark commands did not mark generated secrets either.
     if (entry.kept == nullptr && entry.has_secrets && !policy_.include_keys && state &&
-        kGeneratedSecret.exists(*state)) {
+        (kGeneratedSecret.exists(*state) || state->old_rules.lacks_command_mark)) {
       entry.kept = &kKeptGenerated;
     }
     return entry;

@@ -102,5 +102,11 @@ for (const store of stores) {
       assert.deepEqual(await resultOf(project, 'new'), uninterrupted);
       await project.exits(0, 'doctor', 'new.lua', '-p', 'name=new');
     });
+
+    if (backend !== 'sqlite' || store.endsWith('unreleased')) return;
+    await t.test('prune keeps the run that has the only copy of its generated password', async () => {
+      await project.exits(0, 'run', 'finished.lua', '-p', 'name=finished', ...APPROVE);
+      assert.match(await project.exits(0, 'prune', '--keep', '1', '--dry-run'), /only copy of a generated secret/);
+    });
   });
 }
