@@ -79,7 +79,8 @@ bool is_kept_after(const RunState& state, const StepState& step, const StepState
       return false;
     }
   }
-  return step.index > repeated.index;
+  // A rerun discards the nested steps too. If they remain, the step has only continued.
+  return step.index > repeated.index && !is_under(step.path, repeated.path);
 }
 
 /// Returns whether a repeated step may have changed the file, and a later, kept step has made

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 
 import { checkout, corrected } from './checkout.mjs';
-import { advice } from './project.mjs';
+import { advice, InputProject } from './project.mjs';
 
 for (const [kind, option] of [['a non-idempotent', ''], ['an idempotent', 'idempotent = true']]) {
   describe(`${kind} command with creates`, { concurrency: 2 }, () => {
@@ -156,4 +156,17 @@ test('the stop at a failed script names the line that failed', async (t) => {
   const project = await checkout(t, "step('s', function() process.sh 'touch out\\n  cp absent out\\ntouch out' end)");
   await project.exits(1, 'run', 'r.lua');
   assert.match((await project.exits(12, 'resume')).replace(/\s+/g, ' '), /had already run touch; the line that failed is `cp absent out`/);
+});
+
+test('a killed step that continues may change a file that its nested step has read', async (t) => {
+  const project = new InputProject(t, `step('outer', function()
+    step('read', function() return fs.read 'conf' end)
+    change 'test -e killed || { touch killed; kill -9 "$(cat pid)"; }'
+    fs.write('conf', 'new')
+    verify()
+  end)`);
+  await project.sh("sh -c 'echo $$ >pid; exec runbook run r.lua' || test -e killed");
+  await project.exits(1, 'resume');
+  project.write('online', '');
+  await project.exits(0, 'resume');
 });
