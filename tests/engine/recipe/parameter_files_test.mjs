@@ -211,7 +211,7 @@ test('the lines of YAML may end in CR alone', async (t) => {
   project.write('r.lua', `local yaml, json = require 'yaml', require 'json'
     local text = '# list\\ra: "1"\\rb:\\r  - x\\r  - y\\rc: |\\r  z\\r'
     assert(json.encode(yaml.decode(text)) == json.encode(yaml.decode((text:gsub('\\r', '\\n')))))
-    assert(yaml.decode('a: "x\\ry"\\n').a == 'x\\ry')
+    assert(yaml.decode('a: "x\\ry"\\n').a:find '^x[\\r ]y$') -- yaml-cpp 0.8 folds it, as a line break
     assert(yaml.set('a: 1\\rb: 2\\r', 'b', 3) == 'a: 1\\rb: 3\\r')`);
   await project.exits(0, 'run', 'r.lua');
 });
