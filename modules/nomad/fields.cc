@@ -4,12 +4,12 @@
 
 #include <algorithm>
 
+#include "engine/base/json_field.h"
+
 namespace runbook::nomad {
 
 const Json& field(const Json& object, const char* name) {
-  static const Json kNone;
-  const auto found = object.find(name);  // the end, of what is no object
-  return found == object.end() ? kNone : *found;
+  return field_or_null(object, name);
 }
 
 std::int64_t number_in(const Json& object, const char* name) {
