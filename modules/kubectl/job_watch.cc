@@ -49,6 +49,7 @@ class JobWatch {
         if (is_job_failed(end.job)) {
           end.failure = failure_of(end.job);
           end.has_lost_pod = has_lost_pod(end.job);
+          end.may_list_pods = !pods_.is_null();
         }
         if (end.job.is_null() || end.failure || is_job_complete(end.job)) {
           co_return end;
@@ -109,8 +110,7 @@ class JobWatch {
 
   /// With restartPolicy Never, a failed pod stays until the Job is deleted.
   bool has_lost_pod(const Json& job) const {
-    return !has_seen_failure_ && !pods_.is_null() &&
-           text_at(job, "/spec/template/spec/restartPolicy") == "Never" &&
+    return !has_seen_failure_ && text_at(job, "/spec/template/spec/restartPolicy") == "Never" &&
            text_at(named_condition(job, "Failed"), "/reason") == "BackoffLimitExceeded";
   }
 
@@ -218,7 +218,7 @@ Task<JobEnd> watch_job(Call& call, std::string name, std::string uid) {
 
 void record_job_end(const JobEnd& end, Json& intent) {
   if (end.has_lost_pod) {
-    intent["lost_pod"] = true;
+    intent[end.may_list_pods ? "lost_pod" : "hidden_pods"] = true;
   }
   if (end.job.is_null() || end.has_lost_pod) {
     intent["outcome"] = "lost";
@@ -230,6 +230,12 @@ void record_job_end(const JobEnd& end, Json& intent) {
 
 std::string lost_job_text(const Json& intent) {
   const std::string name = text_at(intent, "/name");
+  if (intent.contains("hidden_pods")) {
+    return fmt::format(
+        "job/{} has failed, but without permission to list pods, runbook cannot tell whether its "
+        "program failed, or its pod was deleted after some or all of its work",
+        name);
+  }
   if (intent.contains("lost_pod")) {
     return fmt::format(
         "a pod of job/{} was deleted, for example by a drain, and may have done some or all of its "

@@ -11,7 +11,8 @@ namespace runbook::kubectl {
 struct JobEnd {
   Json job = Json::value_t::null;  ///< null if the Job was deleted or replaced
   std::optional<Error> failure{};  ///< kubernetes_job_failed, with the exit code and the last lines
-  bool has_lost_pod = false;  ///< it has failed, but every failed pod was deleted, as by a drain
+  bool has_lost_pod = false;       ///< it has failed, but no failed pod was seen, as after a drain
+  bool may_list_pods = true;
 };
 
 /// Throws kubernetes_not_ready at the call's timeout, and kubernetes_will_not_heal if the pods

@@ -7,7 +7,7 @@
 //   may_have_run           whether its pods may have started
 //   cleanup                the patch of postpone_job_cleanup()
 //   outcome, succeeded     "complete", "failed" or "lost", and the number of successful pods
-//   lost_pod               see JobEnd::has_lost_pod
+//   lost_pod, hidden_pods  JobEnd::has_lost_pod, with and without permission to list pods
 
 #include <fmt/core.h>
 

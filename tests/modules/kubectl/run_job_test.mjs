@@ -178,22 +178,40 @@ describe('kubectl.run_job', { concurrency: 4 }, () => {
     project.assertWork(1);
   });
 
+  /** Returns a project whose runs may only create and read these resources. */
+  async function limitedProject(t, resources) {
+    const project = await JobProject.create(t);
+    await project.kubectl(`create role limited --verb=create,get,list --resource=${resources}`);
+    await project.kubectl('create serviceaccount limited');
+    await project.kubectl(`create rolebinding limited --role=limited --serviceaccount=${project.id}:limited`);
+    const config = JSON.parse(await project.kubectl('config view -o json'));
+    config.users[0].user = { token: await project.kubectl('create token limited') };
+    project.write('kubeconfig', JSON.stringify(config));
+    project.env.KUBECONFIG = project.path('kubeconfig');
+    project.step(RUN_JOB);
+    return project;
+  }
+
   for (const resources of ['jobs', 'jobs,pods']) {
     test(`permission to create and read ${resources} is enough`, async (t) => {
-      const project = await JobProject.create(t);
-      await project.kubectl(`create role limited --verb=create,get,list --resource=${resources}`);
-      await project.kubectl('create serviceaccount limited');
-      await project.kubectl(`create rolebinding limited --role=limited --serviceaccount=${project.id}:limited`);
-      const config = JSON.parse(await project.kubectl('config view -o json'));
-      config.users[0].user = { token: await project.kubectl('create token limited') };
-      project.write('kubeconfig', JSON.stringify(config));
-      project.env.KUBECONFIG = project.path('kubeconfig');
+      const project = await limitedProject(t, resources);
       project.job(WORK);
-      project.step(RUN_JOB);
       assert.match(await project.run(0), /warning: cannot read the log/);
       project.assertWork(1);
     });
   }
+
+  test('a drained Job does not run again without permission to list pods', async (t) => {
+    const project = await limitedProject(t, 'jobs');
+    project.job(HELD_WORK, { metadata: { generateName: 'migrate-' } });
+    await project.killDuringWork();
+    await project.kubectl(`--kubeconfig ${process.env.KUBECONFIG} delete pods --all`);
+    assert.match(await project.exits(11, 'runbook resume'), /without permission to list pods/);
+    project.write('release', '');
+    await project.follow(0, 'call-done');
+    await project.exits(0, 'runbook resume');
+    project.assertWork(1);
+  });
 
   test('an invalid manifest starts nothing, and can be corrected', async (t) => {
     const project = await JobProject.create(t);
