@@ -220,6 +220,11 @@ void reject_masked_values(Call& call) {
   }
 }
 
+Json chart_document(const std::string& text, const std::string& name) {
+  const std::vector<Json> documents = parse_yaml_documents(text, name, YamlRules::helm);
+  return documents.empty() ? Json() : documents.back();
+}
+
 bool has_entries(const std::filesystem::path& directory) {
   std::error_code failed;
   return std::filesystem::is_directory(directory, failed) &&

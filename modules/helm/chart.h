@@ -32,6 +32,9 @@ bool reuses_values(const Call& call);
 /// Returns whether the option `flags` sets this flag to `value`, as a boolean or a string.
 bool flag_is(const Call& call, const char* name, bool value);
 
+/// Returns the last document of a file such as Chart.yaml, or null. Throws Error(yaml_invalid).
+Json chart_document(const std::string& text, const std::string& name);
+
 /// Returns whether a chart's directory exists and is not empty. `helm create` leaves charts/ empty.
 bool has_entries(const std::filesystem::path& directory);
 

@@ -8,7 +8,6 @@
 #include <sstream>
 #include <utility>
 
-#include "engine/base/formats/yaml_reader.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/base/text/utf8.h"
 #include "engine/base/version_range.h"
@@ -40,12 +39,6 @@ std::vector<ChartDependency> listed_dependencies(const std::string& table) {
     }
   }
   return dependencies;
-}
-
-/// Returns the last document, or null.
-Json chart_document(const std::string& text, const std::string& name) {
-  const std::vector<Json> documents = parse_yaml_documents(text, name, YamlRules::helm);
-  return documents.empty() ? Json() : documents.back();
 }
 
 /// Returns "1.2.3" for "v1.2.3+build", and an empty string for a range.

@@ -11,6 +11,7 @@
 #include "engine/base/json_exchange.h"
 #include "engine/base/numbers/sha256_stream.h"
 #include "modules/helm/change.h"
+#include "modules/helm/chart.h"
 #include "modules/helm/connection.h"
 #include "modules/helm/hiding.h"
 #include "modules/helm/hook_data.h"
@@ -68,6 +69,17 @@ std::string chart_digest(Call& call) {
     add_path(digest, chart, "", visited);
   }
   return digest.hex();
+}
+
+/// A repository may have published a newer version, which the same options now select.
+Task<bool> selects_same_version(Call& call, Revision revision) {
+  const Json record = co_await record_of(call, std::move(revision));
+  const tool::Tool helm = tool_of(call);
+  tool::Command show = chart_command(call, "show chart", {"show", "chart", call.text("chart")});
+  tool::expect_json(show);  // keeps its output out of the log
+  const tool::Output shown = co_await tool::run(call, helm, std::move(show));
+  co_return kubectl::text_at(chart_document(shown.out, call.text("chart")), "/version") ==
+      kubectl::text_at(record, "/chart/metadata/version");
 }
 
 std::string hook_object(const Json& hook) {
@@ -223,26 +235,30 @@ Task<Outcome> recover_hooks(Call& call, Json record, Outcome outcome) {
   co_return co_await continue_after_hooks(call, record, std::move(obsolete), true);
 }
 
-void skip_finished_hooks(Call& call, const std::vector<Revision>& history, Json& intent) {
+Task<void> skip_finished_hooks(Call& call, const std::vector<Revision>& history, Json& intent) {
   intent[kChartDigest] = chart_digest(call);
   const std::vector<Json> failed = call.failed_intents();
   if (failed.empty() || history.empty() ||
       !(history.back().is_pending() || history.back().status == "failed")) {
-    return;
+    co_return;
   }
   const Json& previous = failed.back();
   if (!previous.contains(kFinishedHooks)) {
     if (previous.contains(kObsoleteHooks) && !own_revision(history, previous)) {
       intent[kObsoleteHooks] = previous.at(kObsoleteHooks);  // it may not have deleted them
     }
-    return;
+    co_return;
   }
   intent[kObsoleteHooks] = previous.at(kFinishedHooks);
   if (previous.value(kRepeatsHooks, false)) {
-    return;
+    co_return;
   }
-  if (previous.at(kCall) == intent.at(kCall) &&
-      previous.value(kChartDigest, Json()) == intent.at(kChartDigest)) {
+  bool is_unchanged = previous.at(kCall) == intent.at(kCall) &&
+                      previous.value(kChartDigest, Json()) == intent.at(kChartDigest);
+  if (is_unchanged) {
+    is_unchanged = co_await selects_same_version(call, history.back());
+  }
+  if (is_unchanged) {
     intent[kSkipsHooks] = true;
   } else {
     call.announce(

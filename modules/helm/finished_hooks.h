@@ -22,7 +22,8 @@ inline constexpr const char* kSkipsHooks = "skips_hooks";
 Task<Outcome> recover_hooks(Call& call, Json record, Outcome outcome);
 
 /// Adds kObsoleteHooks to the intent of an upgrade if the previous attempt has finished its hooks,
-/// and kSkipsHooks if neither the call nor a local chart has changed since.
-void skip_finished_hooks(Call& call, const std::vector<Revision>& history, Json& intent);
+/// and kSkipsHooks if the call, the chart's version and a local chart's files are unchanged.
+/// Throws the errors of helm and kubectl.
+Task<void> skip_finished_hooks(Call& call, const std::vector<Revision>& history, Json& intent);
 
 }  // namespace runbook::helm

@@ -45,7 +45,7 @@ Task<Intent> prepare_upgrade(Call& call) {
     co_return std::move(*cut_off);
   }
   Json intent = begin_change(call, history, kUpgradeLabel);
-  skip_finished_hooks(call, history, intent);
+  co_await skip_finished_hooks(call, history, intent);
   const bool reinstalls = co_await needs_reinstall(call, history);
   if (reinstalls) {
     make_reinstall(call, intent);

@@ -1,5 +1,6 @@
 // Jobs, hooks and rollbacks that fail and resume, with real containers: sh tests/real/kubelet/cluster.sh node THIS_FILE
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
 
 import { cache, runbook } from '../../support/project.mjs';
@@ -187,11 +188,11 @@ describe('resumed deployments', { concurrency: 4 }, () => {
   });
 
   /** Kills runbook and helm during a hook, and returns the project after the question that a resume asks. */
-  async function interruptedHook(t, editChart = () => {}) {
+  async function interruptedHook(t, edit = () => {}) {
     const project = await release(t, HELD_WORK);
-    await editChart(project);
-    project.install('helm', `echo $$ >helm.pid; exec ${cache}/bin/helm "$@"`);
     project.step(upgrade());
+    await edit(project);
+    project.install('helm', `echo $$ >helm.pid; exec ${cache}/bin/helm "$@"`);
     const session = project.start(runbook, 'run', 'r.lua');
     await waitUntil(() => project.exists('ledger'), { process: session });
     process.kill(Number(project.read('helm.pid')), 'SIGKILL');
@@ -227,6 +228,22 @@ describe('resumed deployments', { concurrency: 4 }, () => {
     assert.equal(await liveTag(project), '3');
     project.assertWork(2);
   });
+
+  for (const [version, times] of [['1.1.0', 2], ['0.9.0', 1]]) {
+    test(`a completed hook has run ${times} time(s) if the repository has gained version ${version} after 1.0.0`, async (t) => {
+      const publish = (project, number) => project.sh(`helm package chart --version ${number} -d repo && helm repo index repo`);
+      const project = await interruptedHook(t, async (edited) => {
+        await publish(edited, '1.0.0');
+        const url = await listen(edited, (request, body, response) => response.end(readFileSync(edited.path(`repo${request.url}`))));
+        edited.step(`h:upgrade { 'shop', 'shop', repository = '${url}', values = { tag = '3' } }`);
+      });
+      await project.completeJob();
+      await publish(project, version);
+      await project.exits(0, 'runbook resume');
+      assert.equal(await liveTag(project), '3');
+      project.assertWork(times);
+    });
+  }
 
   test('an edit of the chart is noticed behind a link, and after a file that cannot be read', async (t) => {
     const project = await interruptedHook(t, async (edited) => {
