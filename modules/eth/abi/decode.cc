@@ -2,6 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <iterator>
+
 #include "engine/base/text/utf8.h"
 #include "modules/eth/abi/place.h"
 #include "modules/eth/abi/word.h"
@@ -123,7 +126,12 @@ class AbiDecoder {
 
 Json named_values(const AbiType& tuple, Json values) {
   if (!tuple.by_name) {
-    return values;
+    std::vector<std::string> names;
+    std::ranges::transform(tuple.parts, std::back_inserter(names), &AbiType::name);
+    if (std::ranges::all_of(names, &std::string::empty)) {
+      return values;
+    }
+    return {{"$list", {{"names", names}, {"values", std::move(values)}}}};
   }
   Json named = Json::object();
   for (std::size_t i = 0; i < values.size(); ++i) {

@@ -13,7 +13,8 @@ constexpr std::size_t kMostAbiBytes = 8U << 20U;  ///< that abi_decode() takes
 /// data is not exactly the encoding that a compiler writes. Each byte is read exactly once, so the
 /// result is never larger than a multiple of the data.
 Json abi_decode(const AbiType& tuple, std::string_view data, std::string_view subject);
-/// Returns such a list as a table by name, in stored form, if tuple.by_name; else the list itself.
+/// Returns such a list as a table by name, in stored form, if tuple.by_name. Otherwise it stays a
+/// list, which keeps any names so that reading one fails (engine/lua/named_list.h).
 Json named_values(const AbiType& tuple, Json values);
 /// Returns what a function returned, in stored form: null for a function that returns nothing, the
 /// one value alone, or all of them as named_values() makes them. Throws as abi_decode().

@@ -37,16 +37,6 @@ Json indexed_value(const AbiType& type, const std::string& topic) {
   return value_of(type, word_with(topic));
 }
 
-/// A list keeps the names that there are, so that reading one fails (engine/lua/named_list.h).
-Json named_arguments(const AbiType& inputs, Json values) {
-  std::vector<std::string> names;
-  std::ranges::transform(inputs.parts, std::back_inserter(names), &AbiType::name);
-  if (inputs.by_name || std::ranges::all_of(names, &std::string::empty)) {
-    return named_values(inputs, std::move(values));
-  }
-  return {{"$list", {{"names", names}, {"values", std::move(values)}}}};
-}
-
 }  // namespace
 
 const AbiEntry& event_of(const Abi& abi, std::string_view wanted, const RawLog& log) {
@@ -88,7 +78,7 @@ Json decode_log(const AbiEntry& event, const RawLog& log) {
     }
     ++topic;
   }
-  return named_arguments(event.inputs, std::move(arguments));
+  return named_values(event.inputs, std::move(arguments));
 }
 
 }  // namespace runbook::eth

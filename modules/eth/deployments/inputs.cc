@@ -41,7 +41,7 @@ bool has_secret_part(const Call& call, const Json& value) {
 }
 
 std::string decoded_text(const Json& value) {
-  if (!value.is_structured() || value.contains("$bigint")) {
+  if (!value.is_structured() || value.contains("$bigint") || value.contains("$list")) {
     return value_text(value);
   }
   std::vector<std::string> parts;

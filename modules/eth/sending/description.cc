@@ -18,7 +18,7 @@ std::string argument_list(const Json& arguments);
 
 /// Long strings are replaced rather than cut, because half a secret would not be masked.
 std::string argument_text(const Json& value) {
-  if (value.is_structured() && !value.contains("$bigint")) {
+  if (value.is_structured() && !value.contains("$bigint") && !value.contains("$list")) {
     return "[" + argument_list(value) + "]";
   }
   std::string text = value_text(value);

@@ -1,4 +1,4 @@
-// The arguments of an event of which only some have names.
+// Decoded values of which only some have names.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
@@ -35,3 +35,19 @@ test('partly named arguments are otherwise an ordinary list', async (t) => {
   assert.match(output, /list: \[7,8\]/);
   assert.doesNotMatch(output, /warning/);
 });
+
+for (const [kind, decoding] of [
+  ['function result', `eth.decode_result { 'pairs() returns (uint8 pair, uint8)', data = data }`],
+  ['struct', `eth.decode_result { 'pairs() returns ((uint8 pair, uint8))', data = data }`],
+  ['error', `eth.decode_error { data = eth.keccak256('Paired(uint8,uint8)'):sub(1, 10) .. data:sub(3), abi = { 'Paired(uint8 pair, uint8)' } }.arguments`],
+]) {
+  test(`a partly named ${kind} is a list, and reading a name from it fails`, async (t) => {
+    const project = new Project(t);
+    project.write('r.lua', `local eth = require 'eth'
+      local data = eth.encode_arguments({ 'uint8', 'uint8' }, { 7, 8 })
+      local values = step('read', function() return ${decoding} end)
+      assert(#values == 2 and values[1] == 7)
+      log(tostring(values.pair))`);
+    assert.match(await project.exits(1, 'run', 'r.lua'), /"pair" cannot be read by name.*read it as \[1\]/s);
+  });
+}
