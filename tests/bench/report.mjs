@@ -1,6 +1,6 @@
 // The statistics and the Markdown tables of the Node.js benchmarks.
 
-export const median = (values) => values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)];
+export const median = (values) => [...values].sort((a, b) => a - b)[Math.floor(values.length / 2)];
 
 export const yesOrNo = (isTrue) => (isTrue ? 'yes' : 'no');
 

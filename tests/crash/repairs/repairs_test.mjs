@@ -89,7 +89,7 @@ test(`no sequence of repair commands repeats or hides an effect: ${name}`, { con
   assert.ok(selected.length > 0, 'no scenario is selected');
   const findings = new Findings();
   const server = isShared && await startPostgres(t, { settings: { max_connections: 10 * concurrency + 20 } });
-  await Promise.all((widths ? selected : sampled(selected)).toReversed().map((scenario) => t.test(scenario.name, async (own) => {
+  await Promise.all([...(widths ? selected : sampled(selected))].reverse().map((scenario) => t.test(scenario.name, async (own) => {
     const store = await (isShared ? SharedStore : LocalStore).create(own, server);
     if (scenario.container) {
       await exploreEdits(scenario, store, new scenario.World(own), findings);

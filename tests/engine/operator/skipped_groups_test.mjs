@@ -143,7 +143,7 @@ for (const [name, group] of [['a session has passed', SHAPES['a group']], ['the 
   test(`undo reaches the steps after a failed group that ${name}`, async (t) => {
     const project = await skipped(t, ['g'], { groups: `${group} step('z', { undo = does 'undone' }, does 'z')` });
     const commands = ['runbook resume', 'runbook mark @last g failed --reason x'];
-    await project.exits(0, `${(group.startsWith('pcall') ? commands.toReversed() : commands).join('; ')}; runbook undo @last --yes`);
+    await project.exits(0, `${(group.startsWith('pcall') ? [...commands].reverse() : commands).join('; ')}; runbook undo @last --yes`);
     assert.equal(project.ledger(), 'z undone');
   });
 }

@@ -297,7 +297,7 @@ safeTest("a Builder file has the checksum that the app's import expects", async 
   const hashed = (value) => {
     if (Array.isArray(value)) return `[${value.map(hashed)}]`;
     if (value?.constructor !== Object) return JSON.stringify(value);
-    const keys = Object.keys(value).toSorted();
+    const keys = Object.keys(value).sort();
     return ['{', JSON.stringify(keys), ...keys.map((key) => `${hashed(value[key])},`), '}'].join('');
   };
   project.recipe({ body: `owners:propose('zahlung "für" mai', ${BATCH})`, file: 'batch.json' });

@@ -151,7 +151,7 @@ safeTest('of two runs that see one execution of equal files at the same time, on
   }
   await project.executeFile();
   const codes = (await Promise.all(runs.map((run) => project.runbook('resume', run)))).map(({ code }) => code);
-  assert.deepEqual(codes.toSorted(), [0, 10]);
+  assert.deepEqual([...codes].sort(), [0, 10]);
   await project.executeFile();
   assert.match(await project.expect(0, 'resume', runs[codes.indexOf(10)]), /result 2/);
 });
