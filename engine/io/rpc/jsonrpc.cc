@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "engine/base/json_exchange.h"
+#include "engine/base/json_field.h"
 #include "engine/base/log.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/io/http/http_headers.h"
@@ -116,13 +117,6 @@ Json with_status(const Context& context, Json error) {
   return error;
 }
 
-/// The id of an answer, or null.
-const Json& id_of(const Json& answer) {
-  static const Json null;
-  const auto id = answer.find("id");
-  return id == answer.end() ? null : *id;
-}
-
 bool is_answer(const Json& value) {
   return value.is_object() && (value.contains("result") || value.contains("error"));
 }
@@ -163,14 +157,14 @@ Json parse_body(const Context& context, const HttpResponse& response) {
 
 /// For a request that the server could not even read, it answers with id null.
 void check_refusal_of_all(const Context& context, const Json& body) {
-  if (body.is_object() && id_of(body).is_null() && !error_of(body).is_null()) {
+  if (body.is_object() && field_or_null(body, "id").is_null() && !error_of(body).is_null()) {
     throw refusal_error(context.method, with_status(context, error_of(body)));
   }
 }
 
 Json take_result(const Context& context, Json body, std::int64_t id) {
   check_refusal_of_all(context, body);
-  if (!body.is_object() || id_of(body) != id) {
+  if (!body.is_object() || field_or_null(body, "id") != id) {
     throw invalid_answer(context, "belongs to another request (its id differs)");
   }
   if (const Json error = error_of(body); !error.is_null()) {
@@ -187,7 +181,7 @@ std::vector<JsonRpcAnswer> take_answers(const Context& context, Json body, std::
   }
   std::vector<std::optional<JsonRpcAnswer>> found(count);
   for (Json& answer : body) {
-    const Json id = is_answer(answer) ? id_of(answer) : Json();
+    const Json id = is_answer(answer) ? field_or_null(answer, "id") : Json();
     if (!id.is_number_integer() || id < first_id ||
         id >= first_id + static_cast<std::int64_t>(count)) {
       throw invalid_answer(context, "contains an entry with an unexpected id");
