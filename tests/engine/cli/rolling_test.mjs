@@ -87,7 +87,7 @@ test('max_failures counts over all batches and all sessions', async (t) => {
   const project = new Project(t);
   writeRecipe(project, `batches = 2, jobs = 1, max_failures = '15%'`);
   setDown(project, 'h1', 'h3', 'h6');
-  assert.match(await project.exits(1, 'run', 'roll.lua'), /2 of 8 items of roll failed \(max_failures allows 1\)/);
+  assert.match(await project.exits(1, 'run', 'roll.lua'), /2 of 8 items of roll failed \(max_failures allows 1\)[^]*tolerated items only with\s+--retry-failed/);
   assert.deepEqual(effects(project), ['drain h1', 'drain h2', 'drain h3']);
   setDown(project, 'h1', 'h6');
   assert.match(await project.exits(1, 'resume'), /RB1210/);
