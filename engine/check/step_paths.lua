@@ -166,6 +166,9 @@ local function judge(found, path, seen)
       if not meant and depth == 1 and result.is_open then
         meant = nested_path(found, segment)
       end
+    elseif depth == 1 and not result.names[segment] and seen[segment] then
+      local moved = nested_path(found, segment) -- into a group, by an edit since that run
+      meant = not seen[moved] and moved or nil
     end
     if meant then
       segments[depth] = meant

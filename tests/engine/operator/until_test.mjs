@@ -91,6 +91,18 @@ describe('--until', { concurrency: 2 }, () => {
     assert.equal(project.ledger(), 'staging');
   });
 
+  test('a name from an earlier run is rejected if its step has moved into a group', async (t) => {
+    const computed = `step('to ' .. env('STAGE', 'production'), does 'production')`;
+    const project = new RepairProject(t, `step('to staging', does 'staging')\n${computed}`);
+    await project.run(0);
+    project.write('r.lua', project.read('r.lua').replace(`step('to staging', does 'staging')`,
+      `group('test', function() step('to staging', does 'staging') step('load', does 'load') end)`));
+    assert.match(await project.exits(2, `runbook run r.lua --until 'to staging'`), /did you mean 'test\/to staging'/);
+    assert.equal(project.ledger(), 'staging production');
+    await project.exits(0, 'STAGE=staging runbook run r.lua');
+    await project.exits(0, `STAGE=staging runbook run r.lua --until 'to staging'`);
+  });
+
   for (const command of ['resume', 'resume --until staging']) {
     test(`${command} follows the renamed_from of a step that has not started`, async (t) => {
       const project = await failedBuild(t);
