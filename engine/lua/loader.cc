@@ -71,6 +71,11 @@ std::string name_argument(lua_State* L) {
   return {name, length};
 }
 
+/// Unlike `error`, it gives the table the metatable with which a recipe can print the error.
+int raise_as_error_value(lua_State* L) {
+  throw to_error(L, 1);
+}
+
 }  // namespace
 
 struct Loader::Natives {
@@ -127,7 +132,8 @@ Loader::Loader(State& state, std::filesystem::path root, const std::filesystem::
   }
   lua_pushlstring(L, host_.name_prefix.data(), host_.name_prefix.size());
   luaL_newmetatable(L, kHostFunctions);
-  run_stdlib(state_, "core/handles", 2, host_.environment);
+  lua_pushcfunction(L, guarded<raise_as_error_value>);
+  run_stdlib(state_, "core/handles", 3, host_.environment);
   run_stdlib(state_, "core/declared", 0, host_.environment);
   luaL_newmetatable(L, kHostFunctions);
   run_stdlib(state_, "core/tool_settings", 1, host_.environment);

@@ -1,7 +1,7 @@
 -- What the modules share: handles, which are tables of options with the primitives of their module as methods; lists of
 -- words; and what a tool's own words mean.
 
-local name_prefix, host = ... -- the prefix is that of a called recipe, and empty in the run's own recipe
+local name_prefix, host, raise = ... -- the prefix is that of a called recipe, and empty in the run's own recipe
 
 --- @param value any
 --- @return boolean
@@ -125,7 +125,7 @@ return function(declared, in_lua, module_name)
   --- @param hint? string what helps
   --- @param detail? table
   function M.refuse(code, message, hint, detail)
-    error({ code = code, message = message, hint = hint, detail = detail }, 0)
+    raise { code = code, message = message, hint = hint, detail = detail }
   end
 
   --- A line for a shell, whichever that is: fish, too, reads a backslash only outside of quotes alike.

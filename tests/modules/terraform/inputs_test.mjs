@@ -150,6 +150,8 @@ test('a sensitive output that cannot be masked is an error only where it is used
     step('inner', function() assert(out.address == '10.0.0.1' and db.password and db['tls.on'] and out.absent == nil) end)`);
   await project.exits(0, 'runbook plan r.lua');
   assert.doesNotMatch(await project.run(0, '--fresh'), /warning/);
+  use(`local _, problem = pcall(function() return out.pin end); log('caught ' .. problem)`);
+  assert.match(await project.run(0, '--fresh'), /caught RB0617: the sensitive output pin/);
   use(`assert(out.pin == '4711' and out.db.hosts[2] == 'db2'); return out`, `'pin', 'db.user', 'hosts', 'users.0.name'`);
   await project.run(0, '--fresh');
 });
