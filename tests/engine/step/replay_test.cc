@@ -1,5 +1,6 @@
 // From request to recorded end, and back from the record.
 
+#include "engine/step/replay/rules/values.h"
 #include "tests/engine/step/step_run.h"
 #include "tests/support/catch.h"
 
@@ -256,6 +257,12 @@ TEST_CASE("drift tells what is kept and whose body changed") {
   hash = 12;
   fail = false;
   CHECK(run.session(recipe).phase == RunPhase::ok);
+}
+
+TEST_CASE("a list with names equals the same list that an older run recorded without them") {
+  const Json named = Json::parse(R"({"$list": {"names": ["pair", ""], "values": [7, 8]}})");
+  CHECK(replay::canonical_bytes(named, {}) == replay::canonical_bytes(Json{7, 8}, {}));
+  CHECK(replay::canonical_bytes(named, {}) != replay::canonical_bytes(Json{7, 9}, {}));
 }
 
 }  // namespace

@@ -64,6 +64,8 @@ struct CanonicalWriter {
       write_string(value.get_ref<const std::string&>());
     } else if (!value.is_structured()) {
       write_scalar(value.type_name(), dump_json(value));
+    } else if (value.contains("$list") && value["$list"].contains("values")) {
+      write(value["$list"]["values"]);  // 0.7.0 recorded such a list without its names
     } else {
       const std::size_t begin = bytes.size();
       for (const auto& entry : value.items()) {
