@@ -26,8 +26,8 @@ void ContentCheck::require(const std::string& live, Code code, const std::string
     refuse(code,
            fmt::format("{} no longer has the content that this run has deployed: someone has {} it",
                        name, live.empty() ? "removed" : "rolled back or replaced"),
-           fmt::format("review it with: {}. To keep it: runbook cancel. To deploy this run's "
-                       "content again: runbook resume",
+           fmt::format("review it with: {}. To keep it: runbook cancel. To deploy again, or to "
+                       "see how: runbook resume",
                        history_command));
   }
 }
