@@ -12,6 +12,12 @@ namespace runbook {
 /// Returns the SQL that init_database() executes. Throws Error(usage) for an invalid role name.
 std::string init_database_sql(const std::string& role, const std::vector<std::string>& members);
 
+inline constexpr const char* kDefaultGroupRole = "runbook";
+
+/// Returns the role of the first setup, so that a later one admits nobody else by default. Returns
+/// kDefaultGroupRole for a new schema, or if the role `needs_members` and is not a mere group.
+std::string current_group_role(const SharedStoreSettings& settings, bool needs_members);
+
 struct InitOutcome {
   std::string database;
   bool had_schema = false;

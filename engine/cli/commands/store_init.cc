@@ -134,7 +134,7 @@ int store_init(Context& context) {
     }
     return replace_lost_key(context);
   }
-  const std::string role = arguments.has("role") ? arguments.text("role") : "runbook";
+  std::string role = arguments.has("role") ? arguments.text("role") : kDefaultGroupRole;
   const std::vector<std::string> members = arguments.all("grant");
   if (arguments.has("print")) {
     context.out.write(init_database_sql(role, members));
@@ -149,6 +149,9 @@ int store_init(Context& context) {
   if (!arguments.has("role") && members.empty() && add_project(*project.shared)) {
     context.out.write(created);
     return 0;
+  }
+  if (!arguments.has("role")) {
+    role = current_group_role(*project.shared, !members.empty());
   }
   const InitOutcome outcome = init_database(*project.shared, role, members);
   context.out.write(init_summary(outcome, role, members) +

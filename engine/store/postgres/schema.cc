@@ -40,8 +40,7 @@ void require_schema(Connection& connection) {
   refuse_with_advice(
       Code::store_not_initialized, message,
       format_advice("first upgrade every machine and image that uses the database, because earlier "
-                    "versions reject the new format. Then, as the owner of the schema and with the "
-                    "--role of the first setup, run: {}",
+                    "versions reject the new format. Then, as the owner of the schema, run: {}",
                     CommandLine{"store init"}));
 }
 

@@ -117,6 +117,13 @@ FROM runbook.project p LEFT JOIN runbook.run r ON r.project = p.id
   LEFT JOIN (SELECT run, count(*) FROM runbook.nonce GROUP BY run) n ON n.run = r.id
 WHERE p.name = $1 GROUP BY p.id)sql";
 
+// The owner comes last: it is the only grantee after `store init --role OWNER`.
+constexpr const char* kGroupRoles = R"sql(
+SELECT r.rolname FROM pg_catalog.pg_proc p, aclexplode(p.proacl) a, pg_catalog.pg_roles r
+WHERE p.pronamespace = to_regnamespace('runbook') AND p.proname = 'append' AND r.oid = a.grantee
+  AND ($2::integer = 0 OR NOT (r.rolcanlogin OR r.oid = p.proowner))
+ORDER BY r.oid = p.proowner, r.rolname <> $1, r.oid)sql";
+
 constexpr const char* kGrantMember = R"sql(
 DO $$
 BEGIN
@@ -167,6 +174,14 @@ std::string init_statements(const std::string& role, const std::vector<std::stri
 
 std::string init_database_sql(const std::string& role, const std::vector<std::string>& members) {
   return "BEGIN;\n" + init_statements(role, members) + "COMMIT;\n";
+}
+
+std::string current_group_role(const SharedStoreSettings& settings, bool needs_members) {
+  postgres::Connection connection(settings);
+  const std::string standard = kDefaultGroupRole;
+  postgres::Result roles =
+      connection.query(kGroupRoles, standard, std::int64_t{needs_members ? 1 : 0});
+  return roles.next() ? roles.text(0) : standard;
 }
 
 InitOutcome init_database(const SharedStoreSettings& settings, const std::string& role,

@@ -27,6 +27,17 @@ async function initialized(t, name) {
   return db;
 }
 
+test('a later init without --role admits nobody else', async (t) => {
+  const [alone, bare] = await ownedByAlice(t, 'alone');
+  await bare.exits(0, 'store', 'init', '--state', alone.url(), '--role', 'alice');
+  const users = `SELECT string_agg(a.grantee::regrole::text, ' ' ORDER BY a.grantee::regrole::text)
+    FROM pg_namespace, aclexplode(nspacl) a WHERE nspname = 'runbook' AND a.privilege_type = 'USAGE'`;
+  for (const [db, roles] of [[alone, 'alice'], [await initialized(t, 'again'), 'again_team alice']]) {
+    await bare.exits(0, 'store', 'init', '--state', db.url('postgres'));
+    assert.equal(await db.sql(users), roles);
+  }
+});
+
 test('the owner of a database sets it up, and only members of the group role can use it', async (t) => {
   const [db, bare] = await ownedByAlice(t, 'owned');
   const bob = sharedProject(t, db, 'site', 'bob');
