@@ -45,7 +45,10 @@ Task<void> watch_backend_block(Call& call) {
   if (seen.empty() || seen == digest || !session.targets.contains(key)) {
     co_return;
   }
-  Json record{{"first", session.targets.at(key)}, {"block", digest}};
+  const Json earlier = call.recall(Memory::run, key);
+  Json record{{"first", session.targets.at(key)},
+              {"first_block", earlier.is_object() ? string_field(earlier, "first_block") : seen},
+              {"block", digest}};
   co_await call.remember(Memory::run, key, std::move(record));
 }
 
@@ -86,8 +89,11 @@ Task<BackendTarget> backend_as_target(Call& call) {
   const Json record = call.recall(Memory::run, key);
   BackendTarget target{string_field(record, "first"), ""};
   if (record.is_null() || record.at("block") != backend_block_digest(call)) {
-    co_await initialise_backend(call);
-    target.backend = backend_of(call);
+    // After an init for the former backend, terraform would reject the restored edit.
+    if (string_field(record, "first_block") != backend_block_digest(call)) {
+      co_await initialise_backend(call);
+      target.backend = backend_of(call);
+    }
     if (record.is_object() && record.at("first") == target.backend) {
       target.other_state = fmt::format(
           "the run has edited the backend configuration in {}, but that edit is gone, so the "
