@@ -71,15 +71,18 @@ std::string chart_digest(Call& call) {
   return digest.hex();
 }
 
-/// A repository may have published a newer version, which the same options now select.
-Task<bool> selects_same_version(Call& call, Revision revision) {
+/// A repository may have published a newer version, which the same options now select. Returns an
+/// empty string if they select the version of `revision`.
+Task<std::string> chart_version_change(Call& call, Revision revision) {
   const Json record = co_await record_of(call, std::move(revision));
   const tool::Tool helm = tool_of(call);
   tool::Command show = chart_command(call, "show chart", {"show", "chart", call.text("chart")});
   tool::expect_json(show);  // keeps its output out of the log
   const tool::Output shown = co_await tool::run(call, helm, std::move(show));
-  co_return kubectl::text_at(chart_document(shown.out, call.text("chart")), "/version") ==
-      kubectl::text_at(record, "/chart/metadata/version");
+  const std::string now =
+      kubectl::text_at(chart_document(shown.out, call.text("chart")), "/version");
+  const std::string before = kubectl::text_at(record, "/chart/metadata/version");
+  co_return now == before ? "" : "the chart's version has changed from " + before + " to " + now;
 }
 
 std::string hook_object(const Json& hook) {
@@ -253,16 +256,15 @@ Task<void> skip_finished_hooks(Call& call, const std::vector<Revision>& history,
   if (previous.value(kRepeatsHooks, false)) {
     co_return;
   }
-  bool is_unchanged = previous.at(kCall) == intent.at(kCall) &&
-                      previous.value(kChartDigest, Json()) == intent.at(kChartDigest);
-  if (is_unchanged) {
-    is_unchanged = co_await selects_same_version(call, history.back());
+  std::string change = "the chart or its values have changed";
+  if (previous.at(kCall) == intent.at(kCall) &&
+      previous.value(kChartDigest, Json()) == intent.at(kChartDigest)) {
+    change = co_await chart_version_change(call, history.back());
   }
-  if (is_unchanged) {
+  if (change.empty()) {
     intent[kSkipsHooks] = true;
   } else {
-    call.announce(
-        "the chart or its values have changed since the interruption, so its hooks run again");
+    call.announce(change + " since the interruption, so its hooks run again");
   }
 }
 

@@ -156,7 +156,7 @@ describe('resumed deployments', { concurrency: 4 }, () => {
     const url = await listen(project, (request, body, response) => response.writeHead(status).end());
     project.usePattern('release.lua');
     for (const tag of ['invalid', '3']) {
-      assert.match(await project.run(1, `-p tag=${tag} -p url=${url}`), /revision 2 is live/);
+      assert.match(await project.run(1, `-p tag=${tag} -p url=${url}`), /ok +roll back[^]*the release has failed/);
       assert.equal(await liveTag(project), '2');
     }
     status = 200;
@@ -239,7 +239,7 @@ describe('resumed deployments', { concurrency: 4 }, () => {
       });
       await project.completeJob();
       await publish(project, version);
-      await project.exits(0, 'runbook resume');
+      assert.equal(/changed from 1.0.0 to 1.1.0/.test(await project.exits(0, 'runbook resume')), times === 2);
       assert.equal(await liveTag(project), '3');
       project.assertWork(times);
     });
