@@ -6,6 +6,7 @@
 #include "engine/base/ci_variable.h"
 #include "engine/base/fs/network_filesystem.h"
 #include "engine/base/secrets/protected_values.h"
+#include "engine/base/secrets/secret_file.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/waits/suspended_waits.h"
 #include "engine/lua/calls/output_feed.h"
@@ -140,10 +141,10 @@ EngineParts::EngineParts(const RunContext& context, const RunOptions& options, c
       http(loop),
       services(loop, run_folder, process_owner(options, run_id), options.program),
       host{loop, processes, http, &services, options.base(), run_folder, run_id, &vault},
-      journal(
-          loop, context.store, run_id, context.writer, context.hooks,
-          std::make_shared<ProtectedValues>(
-              vault, read_secret_file(options.state_folder / "runs" / run_id / "secrets.json"))),
+      journal(loop, context.store, run_id, context.writer, context.hooks,
+              std::make_shared<ProtectedValues>(
+                  vault,
+                  read_both_secret_files(options.state_folder / "runs" / run_id / "secrets.json"))),
       session(loop, journal, vault, redactor,
               settings_of(options, run_id, run_folder,
                           run.resumed && !awaits_first_session(journal.state()))),

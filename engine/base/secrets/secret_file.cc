@@ -105,6 +105,12 @@ void write_secret_file(const std::string& path, const SecretValues& values) {
   }
 }
 
+std::map<std::string, std::string> read_both_secret_files(const std::string& path) {
+  std::map<std::string, std::string> values = read_secret_file(path);
+  values.merge(read_secret_file(path + kLocalSecretsSuffix));
+  return values;
+}
+
 SecretFile::SecretFile(std::string path) : path_(std::move(path)) {
   if (!path_.empty()) {
     values_ = read_secret_file(path_);

@@ -326,7 +326,7 @@ Task<Json> EffectCalls::run(AskedPtr asked, CancelPtr cancel, std::vector<Json> 
     if (call.intents().empty()) {  // the journal must get the result of a once call in any case
       require_key_for_credentials(session_, asked->scope, asked->primitive);
     }
-    secrets_.discard_protected_values();
+    secrets_.keep_protected_values_local();
   }
   co_return function.tagged ? std::move(result) : escape_keys(std::move(result));
 }

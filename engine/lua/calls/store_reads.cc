@@ -7,7 +7,7 @@
 
 #include "engine/base/error.h"
 #include "engine/base/path.h"
-#include "engine/base/secrets/secret.h"
+#include "engine/base/secrets/secret_file.h"
 #include "engine/journal/records/secret_records.h"
 #include "engine/journal/run_state.h"
 
@@ -24,7 +24,7 @@ bool has_stored_secrets(const std::filesystem::path& runs) {
   for (std::filesystem::directory_iterator run(runs, failed), end; !failed && run != end;
        run.increment(failed)) {
     try {
-      if (!read_secret_file(run->path() / "secrets.json").empty()) {
+      if (!read_both_secret_files(run->path() / "secrets.json").empty()) {
         return true;
       }
     } catch (const Error&) {

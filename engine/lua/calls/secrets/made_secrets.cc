@@ -24,7 +24,10 @@
 namespace runbook::lua {
 
 MadeSecrets::MadeSecrets(Session& session, SourceIndex& sources, std::string file)
-    : session_(session), sources_(sources), file_(std::move(file)) {
+    : session_(session),
+      sources_(sources),
+      file_(file),
+      local_file_(file.empty() ? "" : std::move(file) + kLocalSecretsSuffix) {
   SecretVault& vault = session_.vault;
   for (const auto& [name, value] : file_.values()) {
     vault.add_stored(name, value);
@@ -55,7 +58,9 @@ MadeSecrets::~MadeSecrets() {
 bool MadeSecrets::store_protected(const std::string& name, const std::string& value) {
   const SharedStore* shared = session_.journal.shared_store();
   if (shared != nullptr && shared->keys().empty()) {
-    if (discards_protected_ && !is_login_name(name)) {
+    if (keeps_protected_local_ && !is_login_name(name)) {
+      local_file_.set(name, value);
+      local_file_.save();
       return true;
     }
     if (!std::exchange(has_warned_, true)) {

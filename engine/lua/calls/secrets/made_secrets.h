@@ -35,9 +35,9 @@ class MadeSecrets {
   /// this returns. The caller gives it to the vault. Fails as write_secret_file() does, and throws
   /// Error(state_key_missing) in a shared store without a key.
   void keep(const std::string& name, const std::string& value);
-  /// In a shared store without a key, protected values now last only for this session, instead of
-  /// being recorded in plain text. The passwords of URLs are still recorded.
-  void discard_protected_values() { discards_protected_ = true; }
+  /// In a shared store without a key, protected values now stay on this machine, instead of being
+  /// recorded in plain text. The passwords of URLs are still recorded.
+  void keep_protected_values_local() { keeps_protected_local_ = true; }
   /// Removes these entries from the file. The vault keeps them.
   void erase(const std::vector<std::string>& names) { file_.erase(names); }
   /// Makes secrets of what the option `keep` of a call, if it has one, names in the call's result:
@@ -76,7 +76,8 @@ class MadeSecrets {
   Session& session_;
   SourceIndex& sources_;
   SecretFile file_;
-  bool discards_protected_ = false;
+  SecretFile local_file_;  ///< see kLocalSecretsSuffix
+  bool keeps_protected_local_ = !local_file_.values().empty();
   bool has_warned_ = false;                      ///< that protected values cannot be stored
   std::map<std::string, std::string> unlisted_;  ///< in a shared store: not in the journal's list
 };

@@ -39,14 +39,14 @@ test('without the team key, no non-idempotent call and no handler records a cred
   installKubectl(alice);
   alice.write('r.lua', `${CLUSTER}
     local text = step('change', function() return k:run { 'get', 'configmap/app', '-o', 'json', idempotent = false, quiet = true }.stdout end)
-    step('use', function() require('fs').write('copy', text) require('fs').read 'ready' end)`);
+    step('use', function()
+      require('fs').read 'ready'
+      require('fs').write('copy', require('crypto').base64_encode(text))
+    end)`);
   assert.match(await alice.exits(1, 'run', 'r.lua'), /FAIL +use/);
-  const copy = alice.read('copy');
-  assert.ok(copy.includes(DATA.apiKey), copy);
   alice.write('ready', '');
-  assert.match(await alice.exits(1, 'resume'), /RB1321/);
-  assert.equal(alice.read('copy'), copy);
-  await alice.exits(0, 'resume', '--rerun', 'change');
+  assert.doesNotMatch(await alice.exits(0, 'resume'), /warning/);
+  assert.deepEqual(JSON.parse(Buffer.from(alice.read('copy'), 'base64')).data, DATA);
 
   alice.write('handler.lua', `${CLUSTER} finally(function()
     require('fs').write('used', step('read', function() return k:get 'configmap/app' end).data.apiKey)
