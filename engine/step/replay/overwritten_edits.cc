@@ -66,6 +66,16 @@ std::string stamp_left_by_step(const replay::Trace& trace, const std::string& ta
   return left;
 }
 
+/// Returns whether this attempt, or that of an enclosing step, has replaced the target.
+bool is_rewritten_by_attempts(const Attempt& innermost, const std::string& target) {
+  for (const Attempt* attempt = &innermost; attempt != nullptr; attempt = attempt->parent) {
+    if (attempt->replay && replay::covers(attempt->replay->rewritten, target)) {
+      return true;
+    }
+  }
+  return false;
+}
+
 }  // namespace
 
 bool overwrites_content(const Session& session, const Json& arguments) {
@@ -92,8 +102,8 @@ std::string short_file_name(const Session& session, const std::string& target) {
 const replay::TracedCall* find_overwriting_repeat(AttemptReplay& replay, const MadeCall& call,
                                                   const replay::EarlierCall* identical) {
   const std::string& target = call.target;
-  if (!call.traits->replaces_content || replay.touched.contains(target) ||
-      replay.reread.contains(target) || replay::covers(replay.rewritten, target)) {
+  if (!call.traits->replaces_content || replay.reread.contains(target) ||
+      replay.touched.contains(target) || is_rewritten_by_attempts(replay.attempt, target)) {
     return nullptr;
   }
   const std::string present = replay.tracer.targets.stamp_of(target);

@@ -104,6 +104,9 @@ const SITUATIONS = {
   'an idempotent command is repeated if no finished once call followed it': {
     body: `once 'echo x >>ledger' idempotent 'echo x >>calls' finish()`, expected: { ledger: 'x', calls: 'x x' },
   },
+  'a nested step writes a file again that its enclosing step has just rewritten': {
+    body: `fs.write('conf', 'outer') step('inner', function() fs.write('conf', 'inner') verify() end)`, expected: { conf: 'inner' },
+  },
   'a nested step that only reads causes no conflict': {
     body: `idempotent 'echo x >>calls' step('inner', function() query 'true' end) verify()`, expected: { calls: 'x x' },
   },
