@@ -18,8 +18,8 @@ test('the run resumes in the home directory, and the contract is not deployed ag
     step('before', function() require('process').sh 'pwd >>ledger' end)
     gate 'go'
     step('after', function() require('process').sh 'pwd >>ledger' end)`);
-  await inShop(10, runbook, 'run', 'deploy.lua');
-  await home.sh('git init -q shop'); // only now, so that the run is in the home directory
+  await home.exits(10, 'run', 'shop/deploy.lua');
+  await home.sh('git init -q shop');
   const contracts = await chain.contracts();
   assert.equal(contracts.length, 1);
 
@@ -27,6 +27,8 @@ test('the run resumes in the home directory, and the contract is not deployed ag
   assert.ok((await inShop(0, runbook, 'resume', '--approve', 'go')).includes(`Project root: ${home.root}\n`));
   assert.deepEqual(home.lines('ledger'), [home.root, home.root]);
 
+  const choice = await inShop(12, runbook, 'run', 'deploy.lua');
+  await home.sh(choice.match(/To keep the outer root\.\s+(.*)/)[1]);
   assert.match(await inShop(0, runbook, 'run', 'deploy.lua', '--approve', 'go'), new RegExp(contracts[0], 'i'));
   assert.deepEqual(await chain.contracts(), contracts);
   assert.ok(!home.exists('shop/.runbook'));
