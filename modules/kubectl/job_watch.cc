@@ -233,9 +233,8 @@ std::string lost_job_text(const Json& intent) {
   if (intent.contains("hidden_pods")) {
     return fmt::format(
         "job/{} has failed, but without permission to list pods, runbook cannot tell whether a "
-        "drain "
-        "has deleted its pod after some or all of its work. If its program has failed, fix the "
-        "cause, and mark the call not-done",
+        "drain has deleted its pod after some or all of its work. If its program has failed, fix "
+        "the cause, and mark the call not-done",
         name);
   }
   if (intent.contains("lost_pod")) {
