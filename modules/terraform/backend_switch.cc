@@ -88,9 +88,10 @@ Task<BackendTarget> backend_as_target(Call& call) {
   const std::string key = switch_key(call);
   const Json record = call.recall(Memory::run, key);
   BackendTarget target{string_field(record, "first"), ""};
-  if (record.is_null() || record.at("block") != backend_block_digest(call)) {
+  const std::string digest = record.is_null() ? "" : backend_block_digest(call);
+  if (record.is_null() || record.at("block") != digest) {
     // After an init for the former backend, terraform would reject the restored edit.
-    if (string_field(record, "first_block") != backend_block_digest(call)) {
+    if (record.is_null() || string_field(record, "first_block") != digest) {
       co_await initialise_backend(call);
       target.backend = backend_of(call);
     }

@@ -97,11 +97,13 @@ for (const [edit, code] of [['path = "b.tfstate"', 12], ['path = "a.tfstate" # t
     await project.run(10);
     await project.sh(`echo 'path = "a.tfstate"' >infra/a.cfg; rm -r infra/.terraform`);
     const output = await project.exits(code, 'runbook resume --approve go --reuse move');
-    if (code === 0) assert.doesNotMatch(output, /warning/);
-    else assert.match(output, /RB1233.*that edit is gone/);
-    if (code === 0) return;
-    project.write('infra/a.cfg', edit);
-    await project.exits(0, 'runbook resume --approve go --reuse move');
+    if (code === 0) {
+      assert.doesNotMatch(output, /warning/);
+    } else {
+      assert.match(output, /RB1233.*that edit is gone/);
+      project.write('infra/a.cfg', edit);
+      await project.exits(0, 'runbook resume --approve go --reuse move');
+    }
   });
 }
 
