@@ -47,6 +47,7 @@ test('without the team key, no non-idempotent call and no handler records a cred
   alice.write('ready', '');
   assert.doesNotMatch(await alice.exits(0, 'resume'), /warning/);
   assert.deepEqual(JSON.parse(Buffer.from(alice.read('copy'), 'base64')).data, DATA);
+  await alice.exits(0, 'resume', '@last', '--rerun', 'change');
 
   alice.write('handler.lua', `${CLUSTER} finally(function()
     require('fs').write('used', step('read', function() return k:get 'configmap/app' end).data.apiKey)
