@@ -14,8 +14,9 @@ std::string init_database_sql(const std::string& role, const std::vector<std::st
 
 inline constexpr const char* kDefaultGroupRole = "runbook";
 
-/// Returns the role of the first setup, so that a later one admits nobody else by default. Returns
-/// kDefaultGroupRole for a new schema, or if the role `needs_members` and is not a mere group.
+/// Returns a role that already has access to the schema, or kDefaultGroupRole if there is none.
+/// With `needs_members`, it ignores login roles and the owner, because members would inherit their
+/// privileges.
 std::string current_group_role(const SharedStoreSettings& settings, bool needs_members);
 
 struct InitOutcome {

@@ -18,10 +18,10 @@ std::map<std::string, std::string> parse_secret_file(const std::string& text,
                                                      const std::string& log,
                                                      const std::string& path);
 
-/// Follows the name of a secrets.json. That file has the protected values that a shared store
-/// without a key cannot take, and stays on its machine.
+/// The suffix of secrets.json.local, which holds the protected values that cannot be encrypted
+/// because a shared store has no key. It is never uploaded.
 inline constexpr const char* kLocalSecretsSuffix = ".local";
-/// Returns the values of a secrets.json and of that file. Fails as read_secret_file() does.
+/// Returns the values of a secrets.json and its local file. Fails as read_secret_file() does.
 std::map<std::string, std::string> read_both_secret_files(const std::string& path);
 
 class SecretFile {
