@@ -23,6 +23,7 @@ if(RUNBOOK_UNITY)
   set(CMAKE_UNITY_BUILD ON)
   set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)
 endif()
+set(RUNBOOK_EDITING "" CACHE STRING "sources that a unity build compiles separately, relative to the checkout")
 set(RUNBOOK_SANITIZE "" CACHE STRING "sanitizers for every target, e.g. address,undefined or thread")
 
 find_program(CCACHE ccache)

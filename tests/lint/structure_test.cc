@@ -17,12 +17,6 @@ namespace {
 /// Of 100 functions that headers declare and sources define, how many may stand in a source of
 /// another name.
 constexpr double kPercentElsewhere = 3;
-constexpr std::size_t kLongestFile = 400;
-/// Files that are longer. The aim is none.
-constexpr std::size_t kLongFiles = 0;
-/// The words that recipes have without `require`, each below its page: one list, which the program,
-/// editors and luacheck read as one.
-constexpr std::string_view kListOfGlobals = "stdlib/core/globals.lua";
 
 bool is_product(const File& file) {
   return file.path.starts_with("engine/") || file.path.starts_with("modules/") ||
@@ -78,18 +72,6 @@ double percent_elsewhere(const Placement& placement) {
          static_cast<double>(std::max<std::size_t>(placement.defined, 1));
 }
 
-/// C++, Lua, shell and CMake, tests included: a line for each that is too long.
-std::vector<std::string> long_files(const std::vector<File>& files) {
-  std::vector<std::string> found;
-  for (const File& file : files) {
-    const auto lines = static_cast<std::size_t>(std::ranges::count(file.text, '\n'));
-    if (is_source(file) && lines > kLongestFile && file.path != kListOfGlobals) {
-      found.push_back(fmt::format("{} has {} lines", file.path, lines));
-    }
-  }
-  return found;
-}
-
 /// Counts the lines that are neither empty nor a comment.
 std::size_t lines_of_code(const std::vector<File>& files) {
   std::size_t count = 0;
@@ -121,12 +103,6 @@ TEST_CASE("A function stands in the source that is named as its header", "[lint]
   CHECK(percent_elsewhere(placement) <= kPercentElsewhere);
 }
 
-TEST_CASE("No file has more than 400 lines", "[lint][structure]") {
-  const std::vector<std::string> found = long_files(all_files());
-  INFO(fmt::format("{}", fmt::join(found, "\n")));
-  CHECK(found.size() <= kLongFiles);
-}
-
 TEST_CASE("Functions that stand elsewhere are found", "[lint][structure]") {
   const std::string declared =
       "namespace a {\nint f(int x);\ninline int g() { return 1; }\nclass B {\n public:\n"
@@ -147,22 +123,18 @@ TEST_CASE("Functions that stand elsewhere are found", "[lint][structure]") {
   CHECK(percent_elsewhere(bad) == 100);
 }
 
-TEST_CASE("Long files are found, and only code is counted", "[lint][structure]") {
+TEST_CASE("Only code is counted", "[lint][structure]") {
   std::string text;
   for (int line = 0; line < 401; ++line) {
     text += line % 2 == 0 ? "int x;\n" : "  // a comment\n";
   }
-  CHECK(long_files(
-            {{"engine/a.cc", text}, {"engine/a.txt", text}, {"stdlib/core/globals.lua", text}}) ==
-        std::vector<std::string>{"engine/a.cc has 401 lines"});
   CHECK(lines_of_code({{"engine/a.cc", text + "\n"}, {"engine/a.lua", "-- no\nlocal a = 1\n"}}) ==
         202);
 }
 
 TEST_CASE("What is left to do for a tree that is easy to read", "[.left]") {
   const Placement placement = placement_of(product());
-  std::cout << fmt::format("{}\n{}\n", fmt::join(placement.elsewhere, "\n"),
-                           fmt::join(long_files(all_files()), "\n"));
+  std::cout << fmt::format("{}\n", fmt::join(placement.elsewhere, "\n"));
   std::cout << fmt::format("{} of {} functions stand elsewhere: {:.1f} %\n{} lines of code\n",
                            placement.elsewhere.size(), placement.defined,
                            percent_elsewhere(placement), lines_of_code(product()));

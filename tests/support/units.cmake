@@ -48,9 +48,21 @@ function(runbook_add_to_test_unit program sources libraries)
   target_link_libraries(${program} PRIVATE ${unit} profile_test)
 endfunction()
 
-# Declares the units, once all programs are known. A unit of more than 50 files is compiled in parts.
-function(runbook_declare_test_units)
+# runbook_add_test_part(<unit> <name> <sources> <entries>): adds one translation unit to the library of a unit.
+function(runbook_add_test_part unit name sources entries)
   set(script ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/write_unit.cmake)
+  set(part ${CMAKE_CURRENT_BINARY_DIR}/units/${unit}_${name})
+  list(JOIN entries "\n" lines)
+  file(CONFIGURE OUTPUT ${part}.list CONTENT "${lines}\n" @ONLY)
+  add_custom_command(OUTPUT ${part}.cc
+    COMMAND ${CMAKE_COMMAND} -DLIST=${part}.list -DOUTPUT=${part}.cc -P ${script}
+    DEPENDS ${sources} ${part}.list ${script} VERBATIM)
+  target_sources(${unit} PRIVATE ${part}.cc)
+endfunction()
+
+# Declares the units, once all programs are known. A unit of more than 50 files is compiled in parts, and each file of
+# RUNBOOK_EDITING is a part of its own.
+function(runbook_declare_test_units)
   get_property(units GLOBAL PROPERTY RUNBOOK_TEST_UNITS)
   list(REMOVE_DUPLICATES units)
   foreach(unit ${units})
@@ -63,20 +75,27 @@ function(runbook_declare_test_units)
     target_compile_definitions(${unit} PRIVATE ${definitions})
     runbook_test_program(${unit})
 
+    runbook_edited_sources(edited ${sources})
+    foreach(source ${edited})
+      list(FIND sources ${source} index)
+      list(GET entries ${index} entry)
+      list(REMOVE_AT sources ${index})
+      list(REMOVE_AT entries ${index})
+      string(MD5 name ${source})
+      runbook_add_test_part(${unit} ${name} "${source}" "${entry}")
+    endforeach()
+
     list(LENGTH sources count)
+    if(count EQUAL 0)
+      continue()
+    endif()
     math(EXPR parts "(${count} + 49) / 50")
     math(EXPR size "(${count} + ${parts} - 1) / ${parts}")
     math(EXPR last "${count} - 1")
     foreach(first RANGE 0 ${last} ${size})
-      set(part ${CMAKE_CURRENT_BINARY_DIR}/units/${unit}_${first})
       list(SUBLIST sources ${first} ${size} part_sources)
       list(SUBLIST entries ${first} ${size} part_entries)
-      list(JOIN part_entries "\n" lines)
-      file(CONFIGURE OUTPUT ${part}.list CONTENT "${lines}\n" @ONLY)
-      add_custom_command(OUTPUT ${part}.cc
-        COMMAND ${CMAKE_COMMAND} -DLIST=${part}.list -DOUTPUT=${part}.cc -P ${script}
-        DEPENDS ${part_sources} ${part}.list ${script} VERBATIM)
-      target_sources(${unit} PRIVATE ${part}.cc)
+      runbook_add_test_part(${unit} ${first} "${part_sources}" "${part_entries}")
     endforeach()
   endforeach()
 endfunction()
