@@ -62,7 +62,7 @@ std::vector<RepeatedName> repeated_names(const RunState& state,
         is_new ? names.emplace_back(RepeatedName{.path = name, .shown = shown_step(state, name)})
                : names[position->second];
     entry.steps += is_under_any(parent_path(step.path), paths) ? 0U : 1U;
-    entry.is_once = entry.is_once || has_finished_call(state, step);
+    entry.is_once = entry.is_once || has_non_idempotent_call(state, step);
   }
   return names;
 }

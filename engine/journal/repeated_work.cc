@@ -14,6 +14,9 @@ namespace {
 void add_repetitions(Repetitions& repetitions, const RunState& state, const StepState& step,
                      bool asks_again) {
   for (const SideEffect& effect : once_effects(state, step)) {
+    if (effect.source == EffectSource::finished_call && does_only_missing_work(*effect.call)) {
+      continue;
+    }
     const bool is_finished =
         effect.source == EffectSource::finished_call && (asks_again || !effect.is_earlier());
     repetitions.push_back({effect, is_finished || effect.source == EffectSource::open_call ||
@@ -22,6 +25,21 @@ void add_repetitions(Repetitions& repetitions, const RunState& state, const Step
 }
 
 }  // namespace
+
+// Hardhat's deployments do not qualify: scripts can repeat transactions, and the tools' records are
+// files of one checkout.
+bool does_only_missing_work(const CallState& call) {
+  if (call.primitive == "eth.deploy") {
+    return call.arguments.contains("name") && call.arguments.value("redeploy", Json()) != true;
+  }
+  return call.primitive == "eth.top_up";
+}
+
+bool has_non_idempotent_call(const RunState& state, const StepState& step) {
+  return std::ranges::any_of(state.calls_of(step), [](const CallState* call) {
+    return call->end == CallState::End::ok && !does_only_missing_work(*call);
+  });
+}
 
 Repetitions repeated_in_steps(const RunState& state, const std::vector<std::string>& steps) {
   Repetitions repetitions;

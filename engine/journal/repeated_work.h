@@ -17,6 +17,13 @@ struct Repetition {
 };
 using Repetitions = std::vector<Repetition>;
 
+/// Returns whether a repetition of this once call finds the earlier work, and adds only what is
+/// missing: `eth.top_up`, and `eth.deploy` with `name` and without `redeploy`. When such a call has
+/// finished, it counts as idempotent, and the functions below omit it.
+bool does_only_missing_work(const CallState& call);
+/// Returns whether the step has a finished once call other than those.
+bool has_non_idempotent_call(const RunState& state, const StepState& step);
+
 /// Returns what is repeated when these steps start over. Ignores paths that are not steps.
 Repetitions repeated_in_steps(const RunState& state, const std::vector<std::string>& steps);
 /// The same when `forgotten` is discarded for the sake of `path`. The steps around `path` keep
