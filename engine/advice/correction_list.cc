@@ -15,6 +15,7 @@
 #include "engine/journal/next_session.h"
 #include "engine/journal/records/edited_values.h"
 #include "engine/journal/records/input_records.h"
+#include "engine/journal/repeated_work.h"
 #include "engine/journal/shown_step.h"
 
 namespace runbook {
@@ -148,7 +149,7 @@ CorrectionList::CorrectionList(const RunState& state, const std::map<std::string
         entries.push_back({std::string(path), paths.at(path)});
       }
       Entry& entry = entries[positions.at(path)];
-      entry.is_once = entry.is_once || has_finished_call(state, step);
+      entry.is_once = entry.is_once || has_non_idempotent_call(state, step);
       entry.steps.push_back(step.path);
     }
   }

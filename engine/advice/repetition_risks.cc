@@ -237,7 +237,7 @@ std::string risky_idempotent_work(const RunState& state) {
   for (const StepState& step : state.steps) {
     has_key = has_key || is_under_any(step.path, scopes);
     if (step.state == State::pending || step.is_moved || is_ending(step.path) ||
-        has_finished_call(state, step)) {
+        has_non_idempotent_call(state, step)) {
       continue;
     }
     if (has_key && history.may_have_effect(step)) {
