@@ -7,8 +7,9 @@
 #include <span>
 #include <utility>
 
+#include "engine/advice/correction_plan.h"
 #include "engine/advice/earlier_work.h"
-#include "engine/advice/input_answers.h"
+#include "engine/advice/plan_answers.h"
 #include "engine/advice/repeating_commands.h"
 #include "engine/advice/suggested_commands.h"
 #include "engine/base/path.h"
@@ -29,8 +30,7 @@ RankedAnswer flag_answer(const std::string& run, const char* flag, const std::st
 }
 
 RankedAnswers start_over(const RunState& state, const std::string& run,
-                         const ReplayConflict& conflict, std::string_view condition,
-                         bool applies_change) {
+                         const ReplayConflict& conflict, std::string_view condition) {
   const std::string& path = conflict.rewind_to.empty() ? conflict.step : conflict.rewind_to;
   if (restarted_steps(state, {{"--rerun", path}}).empty()) {
     return {};  // it was renamed
@@ -40,29 +40,17 @@ RankedAnswers start_over(const RunState& state, const std::string& run,
           ? flag_answer(run, "--rerun", path, std::string(condition) + "starts the step over")
           : rewind_suggestion(state, run, path,
                               fmt::format("{}starts over from \"{}\"", condition, path));
-  answer.applies_change = applies_change;
   return {std::move(answer)};
-}
-
-/// One question covers all outdated steps.
-void keep_all_outdated_steps(const RunState& state, RankedAnswer& reuse) {
-  if (auto options = options_to_keep_work(state); !options.empty()) {
-    reuse.options = std::move(options);
-  }
 }
 
 /// The meaning of a --rerun lacks the work that it repeats, because it may be merged with others.
 RankedAnswers listed_answers(const RunState& state, const std::string& run,
                              const ReplayConflict& conflict) {
-  const bool is_correction = asks_about_correction(state, conflict);
   RankedAnswers answers;
   for (const auto& [type, text] : conflict.row().answers) {
     RankedAnswers more;
     if (type == Remedy::reuse && conflict.can_reuse) {
       more = {flag_answer(run, "--reuse", conflict.step, text, conflict.earlier)};
-      if (is_correction) {
-        keep_all_outdated_steps(state, more.front());
-      }
     } else if (type == Remedy::repeat) {
       more = {flag_answer(run, "--repeat", conflict.step, text, conflict.present)};
     } else if (type == Remedy::new_call && !is_under(conflict.step, "undo")) {  // undo has no --new
@@ -71,13 +59,10 @@ RankedAnswers listed_answers(const RunState& state, const std::string& run,
       more = {{"cancel", run,
                fmt::format("{}ends the run{}", conflict.can_reuse ? text : "",
                            new_run_repeats(state))}};
-    } else if (type == Remedy::update_inputs && is_correction) {
-      more = answers_for_changed_inputs(state, run);
-    } else if (type == Remedy::start_over || type == Remedy::update_inputs) {
-      more = start_over(state, run, conflict, text, type == Remedy::update_inputs);
+    } else if (type == Remedy::start_over) {
+      more = start_over(state, run, conflict, text);
     }
-    if (!more.empty() &&
-        (more.front().is_recommended || (type == Remedy::repeat && conflict.prefers_repeat))) {
+    if (!more.empty() && type == Remedy::repeat && conflict.prefers_repeat) {
       answers.insert(answers.begin(), more.front());
     } else {
       append(answers, more);
@@ -146,7 +131,7 @@ RankedAnswers completed(const RunState& state, const std::string& run, RankedAns
     if (answer.has("--rerun")) {
       answer = with_repeated_work(state, answer);
     }
-    answer.is_choice = can_continue && !answers.front().is_recommended;
+    answer.is_choice = can_continue;
   }
   const bool precedes_attempts = conflicts.front().row().is_about_finished_work;
   return precedes_attempts ? with_rollbacks_answered(state, run, std::move(answers)) : answers;
@@ -196,16 +181,12 @@ void add_narrow_rewind(RankedAnswers& answers, const RunState& state, const std:
 
 }  // namespace
 
-bool asks_about_correction(const RunState& state, const ReplayConflict& conflict) {
-  const StepState* step = state.find_step(conflict.step);
-  return step != nullptr && has_result(step->state) &&
-         std::ranges::count(conflict.row().answers, Remedy::update_inputs, &StopRemedy::type) > 0;
-}
-
-bool asks_about_corrections(const RunState& state, const std::vector<ReplayConflict>& conflicts) {
-  return !conflicts.empty() && std::ranges::all_of(conflicts, [&state](const ReplayConflict& one) {
-    return asks_about_correction(state, one);
-  });
+RankedAnswer plan_answer(const RankedAnswer& resume, CorrectionPlan plan) {
+  RankedAnswer answer = resume.with(plan_options(plan));
+  answer.meaning = plan_meaning(plan);
+  answer.is_choice = next_question(plan).has_value();
+  answer.plan = std::move(plan);
+  return answer;
 }
 
 RankedAnswers conflict_answers(const RunState& state, const std::string& run,
@@ -217,7 +198,7 @@ const std::string& answer_name(const RankedAnswer& answer) {
   if (answer.command != "resume") {
     return answer.command;
   }
-  return answer.name.empty() ? answer.options.front().flag : answer.name;
+  return answer.options.front().flag;
 }
 
 CommandLine::Options answer_options(const RunState& state, const RankedAnswer& answer) {
@@ -234,9 +215,15 @@ CommandLine::Options answer_options(const RunState& state, const RankedAnswer& a
   return {{"--from", answer.options.front().step}};
 }
 
-RankedAnswers answer_commands(const RunState& state, const std::vector<ReplayConflict>& conflicts,
+RankedAnswers answer_commands(const RunState& state, std::vector<ReplayConflict> conflicts,
                               const RankedAnswer& resume, const RankedAnswer& rerun,
                               bool may_name_loops) {
+  if (asks_about_corrections(conflicts)) {
+    const RankedAnswer cancel{"cancel", resume.run, "ends the run" + new_run_repeats(state)};
+    return {plan_answer(rerun, correction_plan(state, conflicts)),
+            cancel.ranked(RankedAnswer::Rank::unlisted)};
+  }
+  std::erase_if(conflicts, asks_about_correction);  // their plan depends on the other answers
   RankedAnswers merged;
   for (ReplayConflict conflict :
        std::span(conflicts).first(std::min(conflicts.size(), kShownConflicts))) {
@@ -244,8 +231,7 @@ RankedAnswers answer_commands(const RunState& state, const std::vector<ReplayCon
       conflict.earlier = conflict.present = "";
     }
     for (RankedAnswer answer : listed_answers(state, resume.run, conflict)) {
-      if (may_name_loops && (answer.has("--reuse") || answer.has("--repeat")) &&
-          !asks_about_correction(state, conflict)) {
+      if (may_name_loops && (answer.has("--reuse") || answer.has("--repeat"))) {
         answer.options.front().step = answered_path(state, conflict, conflicts);
         answer.meaning += answer.options.front().step == conflict.step ? "" : ", in every item";
       }

@@ -10,22 +10,21 @@
 
 namespace runbook {
 
-/// Returns whether the conflict is about finished steps whose files or code have changed.
-bool asks_about_correction(const RunState& state, const ReplayConflict& conflict);
-/// Returns whether there are conflicts, and all of them are.
-bool asks_about_corrections(const RunState& state, const std::vector<ReplayConflict>& conflicts);
+/// Returns `resume` with the flags of the plan.
+RankedAnswer plan_answer(const RankedAnswer& resume, CorrectionPlan plan);
 /// Returns the answers of the conflict's row. A `resume` among them has only the answer's options.
+/// REQUIRES: it is not about a correction.
 RankedAnswers conflict_answers(const RunState& state, const std::string& run,
                                const ReplayConflict& conflict);
-/// Returns "--reuse", "--repeat", "--new", "--rerun", a RankedAnswer::name, or the command "cancel"
-/// or "rewind".
+/// Returns "--reuse", "--repeat", "--new", "--rerun", or the command "cancel" or "rewind".
 const std::string& answer_name(const RankedAnswer& answer);
 /// Returns the options of a resume that give this answer; none if only its own command does.
 CommandLine::Options answer_options(const RunState& state, const RankedAnswer& answer);
 
 /// Returns one command for each kind of answer, with its flag for every shown conflict that accepts
 /// it. They extend `resume`, or `rerun` if they discard finished work and so its approvals.
-RankedAnswers answer_commands(const RunState& state, const std::vector<ReplayConflict>& conflicts,
+/// Corrections have one answer: their plan.
+RankedAnswers answer_commands(const RunState& state, std::vector<ReplayConflict> conflicts,
                               const RankedAnswer& resume, const RankedAnswer& rerun,
                               bool may_name_loops = true);
 

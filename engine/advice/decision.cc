@@ -6,11 +6,11 @@
 #include <utility>
 
 #include "engine/advice/conflict_answers.h"
-#include "engine/advice/correction_answers.h"
+#include "engine/advice/correction_plan.h"
 #include "engine/advice/decision_commands.h"
-#include "engine/advice/input_answers.h"
 #include "engine/advice/next_commands.h"
 #include "engine/advice/offered_commands.h"
+#include "engine/advice/plan_answers.h"
 #include "engine/advice/suggested_commands.h"
 #include "engine/base/advice_text.h"
 
@@ -18,13 +18,12 @@ namespace runbook {
 namespace {
 
 /// By answer_name().
-constexpr std::array<std::pair<std::string_view, PromptKey>, 7> kConflictKeys{
+constexpr std::array<std::pair<std::string_view, PromptKey>, 6> kConflictKeys{
     {{"--reuse", PromptKey::reuse},
      {"--repeat", PromptKey::repeat},
      {"--new", PromptKey::new_call},
      {"--rerun", PromptKey::rerun},
      {"--from", PromptKey::from},
-     {kFromFirstStep, PromptKey::begin},
      {"rewind", PromptKey::rewind}}};
 
 Answer plain_answer(const RankedAnswer& ranked) {
@@ -32,7 +31,8 @@ Answer plain_answer(const RankedAnswer& ranked) {
           .command = ranked.line(),
           .is_recommended = ranked.is_recommended,
           .repeats_calls = ranked.repeats_calls,
-          .repeats_failed_command = ranked.repeats_failed_command};
+          .repeats_failed_command = ranked.repeats_failed_command,
+          .plan = ranked.plan};
 }
 
 Decision plain_decision(const RankedAnswers& ranked) {
@@ -48,10 +48,6 @@ Decision reported_decision(const RankedAnswers& ranked) {
   for (std::size_t i = 0; i < ranked.size(); ++i) {
     decision.answers[i].is_minor = std::ranges::none_of(
         printed, [&](const RankedAnswer& one) { return one.is_same_command(ranked[i]); });
-  }
-  if (const auto applying = std::ranges::find_if(printed, &RankedAnswer::applies_change);
-      applying != printed.end() && !applying->is_recommended) {
-    decision.answers.push_back({"to repeat only some steps, use --rerun STEP for each"});
   }
   return decision;
 }
@@ -69,20 +65,6 @@ std::optional<PromptKey> free_key(const RunState& state, const RankedAnswer& ran
     }
   }
   return std::nullopt;
-}
-
-/// Lists the affected steps, unless the answer that applies the change names all of them.
-std::vector<std::string> correction_findings(const RunState& state, const RankedAnswers& ranked) {
-  constexpr std::size_t kListRows = 7;
-  const CorrectionList list = correction_list(state);
-  const auto applying = std::ranges::find_if(ranked, &RankedAnswer::applies_change);
-  const bool can_apply = applying != ranked.end();
-  std::vector<std::string> findings;
-  if (!can_apply || (applying->has("--from") && list.has_entries_unnamed_in(applying->repeated))) {
-    findings = list.lines(state, kListRows);
-  }
-  std::ranges::copy(can_apply ? list.notes : list.all_notes(), std::back_inserter(findings));
-  return findings;
 }
 
 RankedAnswers answers_of_phase(const RunState& state, const DecisionFacts& facts) {
@@ -127,21 +109,13 @@ Decision decision_of(const RunState& state, const DecisionFacts& facts) {
   }
   Decision decision = reported_decision(ranked);
   decision.is_choice = is_choice;
-  if (asks_about_corrections(state, facts.conflicts)) {
-    decision.findings = correction_findings(state, ranked);
-  }
   return decision;
 }
 
 Decision decision_of(const RunState& state, const std::string& run, const ReplayConflict& conflict,
                      const CommandLine::Options& kept) {
-  RankedAnswers ranked = with_change_applied_first(state, conflict_answers(state, run, conflict));
+  RankedAnswers ranked = conflict_answers(state, run, conflict);
   Decision decision{.is_choice = must_choose(ranked)};
-  if (asks_about_correction(state, conflict)) {
-    decision.findings = correction_findings(state, ranked);
-    std::erase_if(ranked, [](const RankedAnswer& one) { return one.command == "cancel"; });
-    add_answer_from_first_step(ranked, state, run);
-  }
   add_marks_of_blocking_call(ranked, state);
   const SuggestionContext context = kept_options(state, run);
   for (const RankedAnswer& one : ranked) {
@@ -178,8 +152,7 @@ Decision decision_at_conflict(const RunState& state, const ReplayConflict& confl
 Decision decision_in_plan(const RunState& state, const ReplayConflict& conflict,
                           const Invocation& typed) {
   const RankedAnswer plan = ranked_command(repeated_command(typed));
-  RankedAnswers ranked =
-      with_change_applied_first(state, answer_commands(state, {conflict}, plan, plan));
+  RankedAnswers ranked = answer_commands(state, {conflict}, plan, plan);
   for (RankedAnswer& one : ranked) {
     if (one.command == "rewind") {
       const CommandLine preview = complete(one.line(), typed, CommandUse::repeat);
@@ -190,39 +163,10 @@ Decision decision_in_plan(const RunState& state, const ReplayConflict& conflict,
   return plain_decision(ranked);
 }
 
-void add_applying_answers(Decision& decision, const RunState& state, const RunState& outdated,
-                          const Invocation& invocation, const std::string& from) {
-  const RankedAnswer resume{"resume", invocation.run};
-  const RankedAnswers applying = from.empty()
-                                     ? applying_answers(state, outdated, resume)
-                                     : RankedAnswers{answer_from_step(state, resume, from)};
-  if (applying.empty()) {
-    return;
-  }
-  std::vector<Answer>& answers = decision.answers;
-  auto position = std::next(answers.begin(), applying.front().repeats_calls ? 1 : 0);
-  RankedAnswers listed = applying;
-  add_marks_of_blocking_call(listed, state);
-  for (const RankedAnswer& one : listed) {
-    CommandLine command = one.line();
-    command.needs_confirmation = one.has("--from") && one.is_choice;
-    Answer answer = plain_answer(one);
-    if (one.command != "mark") {
-      answer.command = complete(std::move(command), invocation, CommandUse::repeat);
-    }
-    answer.key = free_key(state, one, decision);
-    if (one.rank == RankedAnswer::Rank::main || invocation.can_ask) {
-      position = std::next(answers.insert(position, std::move(answer)));
-    }
-  }
-  if (!applying.front().is_recommended) {
-    // The journal lacks the rejected value, so `status` would suggest a resume with the old one.
-    RankedAnswer inspection = status_suggestion(invocation.run);
-    inspection.command = "show";
-    const CommandLine::Options& repeated = applying.front().options;
-    inspection.step = repeated.empty() ? "" : repeated.front().step;
-    answers.insert(answers.begin(), plain_answer(inspection));
-  }
+Answer answer_for_changed_value(const RunState& outdated, const Invocation& invocation) {
+  Answer answer = plain_answer(plan_answer({"resume", invocation.run}, correction_plan(outdated)));
+  answer.command = complete(answer.command.value(), invocation, CommandUse::repeat);
+  return answer;
 }
 
 CommandLine chosen_command(const Answer& answer) {
@@ -256,6 +200,10 @@ std::vector<CommandLine> safe_commands(const Decision& decision) {
   std::vector<CommandLine> commands;
   for (const Answer& answer : decision.answers) {
     if (!answer.command || answer.repeats_calls) {
+      continue;
+    }
+    if (next_question(answer.plan)) {
+      commands.push_back({"status", answer.command->run});
       continue;
     }
     CommandLine& command = commands.emplace_back(*answer.command);

@@ -37,7 +37,8 @@ struct DecisionFacts {
 /// Returns the decision for the whole run. It has no answers if the run needs no operator.
 Decision decision_of(const RunState& state, const DecisionFacts& facts);
 /// Returns the decision for one conflict. An answer has a key if one `resume` gives it. Its command
-/// also has `kept`: the options that the stopped session has not used.
+/// also has `kept`: the options that the stopped session has not used. REQUIRES: it is not
+/// about a correction.
 Decision decision_of(const RunState& state, const std::string& run, const ReplayConflict& conflict,
                      const CommandLine::Options& kept = {});
 /// Returns what follows an operator's mark, skip or rewind.
@@ -50,10 +51,9 @@ Decision decision_at_conflict(const RunState& state, const ReplayConflict& confl
 /// The same for a dry run, which has recorded none of its options.
 Decision decision_in_plan(const RunState& state, const ReplayConflict& conflict,
                           const Invocation& typed);
-/// Adds the answers that apply a changed value: those for the steps that `outdated` records, or
-/// --from if `from` names a step. REQUIRES: the first answer keeps the finished work.
-void add_applying_answers(Decision& decision, const RunState& state, const RunState& outdated,
-                          const Invocation& invocation, const std::string& from = {});
+/// Returns the plan for a changed parameter or secret. `outdated` is a copy of the state with the
+/// findings that a rejected session cannot record.
+Answer answer_for_changed_value(const RunState& outdated, const Invocation& invocation);
 
 /// Returns the command that has the effect of the answer's key. The prompt has shown what a --from
 /// repeats, so that has --yes. REQUIRES: the answer has a command.
@@ -64,6 +64,7 @@ CommandLine::Options answering_options(const Answer& answer);
 std::string_view answer_id(const Answer& answer);
 /// Returns the commands for JSON and notifications: those that repeat no finished once call.
 /// Neither shows what a command repeats, so none has the --yes that confirms a risky repetition.
+/// `status` replaces a command that has placeholders.
 std::vector<CommandLine> safe_commands(const Decision& decision);
 
 }  // namespace runbook

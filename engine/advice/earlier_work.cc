@@ -10,7 +10,8 @@
 #include <utility>
 
 #include "engine/advice/after_failure.h"
-#include "engine/advice/input_answers.h"
+#include "engine/advice/conflict_answers.h"
+#include "engine/advice/correction_plan.h"
 #include "engine/advice/outdated_work.h"
 #include "engine/advice/repeating_commands.h"
 #include "engine/advice/suggested_commands.h"
@@ -203,21 +204,16 @@ RankedAnswers reruns_for_missing_file(const RunState& state, const std::string& 
 
 void add_steps_for_changed_files(RankedAnswers& steps, const RunState& state,
                                  const std::string& run) {
-  const RankedAnswers answers = answers_for_changed_inputs(state, run);
-  if (answers.empty()) {
+  CorrectionPlan plan = correction_plan(state);
+  if (plan.empty()) {
     add_rewind_to_reused_step(steps, state, run);
     return;
   }
   const OutdatedSteps work(state);
   const InputChange& change = work.changes().front();
-  const RankedAnswer resume = continuing(state, run);
-  RankedAnswer answer = answers.front();
-  answer.options = resume.with(answer.options).options;
-  answer = with_repeated_work(state, answer);
-  answer.meaning += fmt::format(" ({})", change.text());
-  // The failure may have another cause, so the answer is not recommended.
-  const bool is_first = std::exchange(answer.is_recommended, false);
-  steps.insert(is_first ? steps.begin() : steps.end(), answer);
+  RankedAnswer answer = plan_answer(continuing(state, run), std::move(plan));
+  answer.condition = change.text() + ": ";
+  steps.insert(change.is_allowed ? steps.end() : steps.begin(), answer);
 }
 
 }  // namespace runbook

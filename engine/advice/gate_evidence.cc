@@ -7,6 +7,7 @@
 #include <iterator>
 #include <set>
 #include <string_view>
+#include <vector>
 
 #include "engine/advice/repeated_steps.h"
 #include "engine/advice/suggested_commands.h"
@@ -102,32 +103,6 @@ class GateEvidence {
 };
 
 }  // namespace
-
-std::vector<std::string> reads_for_gates(const RunState& state,
-                                         const std::vector<std::string>& repeated) {
-  if (state.questions.empty()) {
-    return {};
-  }
-  const std::set<std::string_view> paths(repeated.begin(), repeated.end());
-  const GateEvidence evidence(state);
-  InputHistory::Steps changes = evidence.changes();
-  std::erase_if(changes, [&](const StepState* step) { return !paths.contains(step->path); });
-  std::vector<std::string> names;
-  for (const StepState& gate : state.steps) {
-    if (gate.kind != Kind::gate || !state.questions.contains(gate.path) ||
-        (has_result(gate.state) && !paths.contains(gate.path))) {
-      continue;
-    }
-    for (const StepState* source : evidence.sources(gate)) {
-      const auto outdates = [&](const StepState* one) { return evidence.precedes(*one, *source); };
-      if (evidence.only_reads(source->path) && !paths.contains(source->path) &&
-          std::ranges::any_of(changes, outdates)) {
-        evidence.add_name(names, *source, gate);
-      }
-    }
-  }
-  return names;
-}
 
 StaleEvidence stale_evidence(const RunState& state, const std::string& run, const StepState& gate) {
   if (state.sessions < 2 || gate.kind != Kind::gate || is_ending(gate.path) ||

@@ -2,17 +2,11 @@
 // The steps whose output an approver relies on, and whether a rerun has outdated it.
 
 #include <string>
-#include <vector>
 
 #include "engine/base/advice.h"
 #include "engine/journal/run_state.h"
 
 namespace runbook {
-
-/// Returns the read-only steps that must run again with the `repeated` ones, so that the open and
-/// the repeated gates show current output. A group or loop of reads has one path.
-std::vector<std::string> reads_for_gates(const RunState& state,
-                                         const std::vector<std::string>& repeated);
 
 struct StaleEvidence {
   std::string warning{};  ///< empty if the output is current

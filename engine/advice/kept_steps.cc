@@ -7,14 +7,15 @@
 #include <set>
 #include <string_view>
 
+#include "engine/advice/after_failure.h"
 #include "engine/advice/earlier_work.h"
-#include "engine/advice/input_answers.h"
 #include "engine/advice/outdated_work.h"
 #include "engine/advice/repeated_steps.h"
 #include "engine/advice/repeating_commands.h"
 #include "engine/base/error.h"
 #include "engine/base/path.h"
 #include "engine/journal/history.h"
+#include "engine/journal/records/change_options.h"
 #include "engine/journal/records/edited_values.h"
 #include "engine/journal/records/input_records.h"
 #include "engine/journal/rewind.h"
@@ -35,7 +36,7 @@ bool repeats_side_effect(const RunState& state, const InputHistory& history,
 }
 
 std::vector<const StepState*> kept_behind(const RunState& state, const InputHistory& history,
-                                          const StepState& repeated) {
+                                          const StepState& repeated, bool is_for_warning) {
   // --reuse is recorded before the steps of its session start.
   const Sequence since =
       has_result(repeated.state) ? state.starts.at(repeated.session - 1) : state.starts.back();
@@ -52,7 +53,9 @@ std::vector<const StepState*> kept_behind(const RunState& state, const InputHist
       continue;  // the steps inside it are examined on their own
     }
     listed.insert(step->path);
-    if (history.current_at(*step) < since) {
+    const bool is_declared =
+        is_for_warning && inherited_option(state, path, &ChangeOptions::on_change).value == "reuse";
+    if (history.current_at(*step) < since && !is_declared) {
       kept.push_back(step);
     }
   }
@@ -70,7 +73,7 @@ bool has_kept_output(const RunState& state, const InputHistory& history,
   });
 }
 
-KeptAfterRerun steps_kept_after_rerun(const RunState& state) {
+KeptAfterRerun steps_kept_after_rerun(const RunState& state, bool is_for_warning) {
   if (state.former_records.empty()) {
     return {};
   }
@@ -82,7 +85,7 @@ KeptAfterRerun steps_kept_after_rerun(const RunState& state) {
         (item != nullptr && !loops.insert(parent_path(item->path)).second)) {
       continue;
     }
-    if (auto kept = kept_behind(state, history, step); !kept.empty()) {
+    if (auto kept = kept_behind(state, history, step, is_for_warning); !kept.empty()) {
       return {&step, std::move(kept)};
     }
   }
@@ -91,10 +94,10 @@ KeptAfterRerun steps_kept_after_rerun(const RunState& state) {
 
 void add_rewind_to_kept_step(RankedAnswers& steps, const RunState& state, const std::string& run) {
   if (state.phase != RunPhase::failed || state.cancel || undo_has_begun(state) ||
-      !state.open_calls.empty() || std::ranges::any_of(steps, is_correcting)) {
+      !state.open_calls.empty() || !steps.front().plan.empty()) {
     return;
   }
-  const auto [repeated, kept] = steps_kept_after_rerun(state);
+  const auto [repeated, kept] = steps_kept_after_rerun(state, true);
   if (kept.empty() || !has_result(repeated->state)) {
     return;
   }
@@ -108,6 +111,30 @@ void add_rewind_to_kept_step(RankedAnswers& steps, const RunState& state, const 
         fmt::format(R"(if "{}" needs the new output of "{}")", first, repeated->path);
     steps.insert(std::next(steps.begin()), rewind_suggestion(state, run, first, meaning));
   }
+}
+
+void add_skip_of_repeated_check(RankedAnswers& steps, const RunState& state,
+                                const std::string& run) {
+  const StepState* failed = state.phase == RunPhase::failed ? failed_step(state) : nullptr;
+  const StepState* earlier = failed == nullptr ? nullptr : last_success(state, *failed);
+  if (earlier == nullptr || state.cancel || undo_has_begun(state) || is_ending(failed->path)) {
+    return;
+  }
+  const InputHistory history(state);
+  if (history.may_have_effect(*failed) || history.may_have_effect(*earlier) ||
+      (!earlier->value.empty() && earlier->value.text() != "null") ||
+      std::ranges::none_of(state.steps, [&](const StepState& step) {
+        return step.started > earlier->finished && step.started < failed->started &&
+               step.index > failed->index && history.may_have_effect(step);
+      })) {
+    return;
+  }
+  std::erase_if(steps, [](const RankedAnswer& step) { return step.command == "skip"; });
+  const RankedAnswer skip{
+      "skip", run,
+      "if this check holds only before the later steps have run: omits it; then resume",
+      failed->path};
+  steps.insert(std::next(steps.begin()), skip.with("--reason '...'"));
 }
 
 void add_rerun_of_kept_reaction(RankedAnswers& steps, const RunState& state,

@@ -10,8 +10,6 @@
 #include "engine/advice/after_failure.h"
 #include "engine/advice/command_scanner.h"
 #include "engine/advice/conflict_answers.h"
-#include "engine/advice/correction_answers.h"
-#include "engine/advice/input_answers.h"
 #include "engine/advice/invocation.h"
 #include "engine/advice/kept_steps.h"
 #include "engine/advice/next_commands.h"
@@ -96,8 +94,7 @@ RankedAnswers as_printed(const RunState& state, RankedAnswers steps, bool confir
   }
   const RankedAnswer& first = steps.front();
   const bool is_doubtful =
-      first.command != "cancel" && !first.is_recommended &&
-      (needs_yes(state, first) || std::ranges::any_of(steps, &RankedAnswer::applies_change));
+      first.command != "cancel" && !first.is_recommended && needs_yes(state, first);
   for (RankedAnswer& step : steps) {
     if (confirms && !step.has("--dry-run") && needs_yes(state, step)) {
       step.options = with_confirmation(std::move(step.options));
@@ -141,7 +138,7 @@ RankedAnswer status_suggestion(const std::string& run) {
 }
 
 RankedAnswers unattended_steps(const RunState& state, RankedAnswers steps) {
-  return as_printed(state, with_change_applied_first(state, std::move(steps)), true);
+  return as_printed(state, std::move(steps), true);
 }
 
 RankedAnswers offered_steps(const RunState& state, const std::string& run, RankedAnswers steps,
@@ -158,10 +155,10 @@ RankedAnswers offered_steps(const RunState& state, const std::string& run, Ranke
                  RankedAnswer{"cancel", run, "ends the run, as the hint says"}.with(
                      with_kept_options({"cancel", run}, kept_options(state, run)).options));
   }
-  steps = with_change_applied_first(state, std::move(steps));
   add_acceptance_of_target(steps, error);
   add_rewind_to_kept_step(steps, state, run);
   add_rerun_of_kept_reaction(steps, state, run);
+  add_skip_of_repeated_check(steps, state, run);
   add_restart(steps, state, run);
   // The options of a session that has stopped at a conflict. A gate that asks again shows other
   // values.
@@ -181,23 +178,18 @@ RankedAnswers offered_steps(const RunState& state, const std::string& run, Ranke
 
 RankedAnswers printed_steps(RankedAnswers steps) {
   const bool can_restart = !steps.empty() && steps.back().command == "run";
-  const bool is_correction = std::ranges::any_of(steps, is_correcting);
+  if (!steps.empty() && !steps.front().plan.empty() && steps.front().is_choice) {
+    return {steps.front()};  // people paste the first command that works
+  }
   const bool has_status = !steps.empty() && steps.front().command == "status";
   const bool has_marks = std::ranges::any_of(steps, &RankedAnswer::is_blocked);
-  const std::size_t limit =
-      (is_correction ? 4U : 3U) + (has_status ? 1U : 0U) + (has_marks ? 2U : 0U);
-  const bool applies_first = std::ranges::any_of(
-      steps, [](const RankedAnswer& step) { return is_correcting(step) && step.applies_change; });
-  if (can_restart && applies_first) {
-    steps.back().rank = RankedAnswer::Rank::unlisted;
-  }
+  const std::size_t limit = 3U + (has_status ? 1U : 0U) + (has_marks ? 2U : 0U);
   RankedAnswers printed;
   bool is_printed = false;
   for (const RankedAnswer& step : steps) {
-    const bool is_minor = step.rank == RankedAnswer::Rank::main
-                              ? is_correction && step.command == "cancel"
-                              : (step.command == "undo" && printed.size() > 1) ||
-                                    step.has("--reason") || step.command == "cancel";
+    const bool is_minor =
+        step.rank != RankedAnswer::Rank::main && ((step.command == "undo" && printed.size() > 1) ||
+                                                  step.has("--reason") || step.command == "cancel");
     const bool has_room = step.follows_previous ? is_printed : printed.size() < limit;
     is_printed = has_room && step.rank != RankedAnswer::Rank::unlisted &&
                  !(can_restart && is_minor && !printed.empty());

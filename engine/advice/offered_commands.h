@@ -12,10 +12,10 @@ namespace runbook {
 void add_marks_of_blocking_call(RankedAnswers& steps, const RunState& state);
 /// Returns the command that precedes the answers if none of them is harmless.
 RankedAnswer status_suggestion(const std::string& run);
-/// Returns the commands for JSON, hints and notifications: with the answers to a correction, with
+/// Returns the commands for JSON, hints and notifications: with
 /// each --yes that is needed, and after status_suggestion() where that applies.
 RankedAnswers unattended_steps(const RunState& state, RankedAnswers steps);
-/// Replaces rewinds and combinations of --rerun with --from, and adds the command that starts over.
+/// Replaces rewinds with --from, and adds the command that starts over.
 /// With `confirms`, each command has the --yes that it needs without a terminal.
 RankedAnswers offered_steps(const RunState& state, const std::string& run, RankedAnswers steps,
                             bool confirms);

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "engine/base/advice.h"
+#include "engine/base/decision.h"
 #include "engine/journal/run_state.h"
 
 namespace runbook {
@@ -29,14 +30,12 @@ struct RankedAnswer {
   bool repeats_calls = false;
   bool is_recommended = false;  ///< among the answers to a stop
   bool is_choice = false;       ///< runbook cannot tell whether this answer or another is right
-  std::string name{};           ///< of an answer, if its first option does not distinguish it
+  CorrectionPlan plan{};        ///< as in Answer
 
   bool repeats_failed_command = false;  ///< `meaning` says so
   std::string condition{};              ///< precedes the meaning
-  std::string repeated{};       ///< the steps that a correction repeats; follows the condition
-  bool applies_change = false;  ///< it answers a correction, and leaves no outdated work
-  bool is_blocked = false;      ///< an interrupted call must be resolved first
-  std::string preparation{};    ///< a shell command that must run first, to delete a Git tag
+  bool is_blocked = false;              ///< an interrupted call must be resolved first
+  std::string preparation{};  ///< a shell command that must run first, to delete a Git tag
 
   bool needs_confirmation = false;  ///< its --yes confirms a repetition that is not harmless
   bool follows_previous = false;    ///< it is printed if the answer before it is
@@ -56,7 +55,7 @@ struct RankedAnswer {
   }
   /// For a prompt or a form, which gives the answer and continues the run.
   [[nodiscard]] std::string answer_meaning() const {
-    return (is_recommended ? "recommended: " : "") + condition + repeated + meaning;
+    return (is_recommended ? "recommended: " : "") + condition + meaning;
   }
   [[nodiscard]] std::string shown_meaning() const {
     return answer_meaning() + (command == "rewind" ? "; then resume" : "") +

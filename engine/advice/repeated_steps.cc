@@ -90,48 +90,6 @@ std::string folded_once_names(const std::vector<RepeatedName>& names) {
 
 }  // namespace
 
-std::vector<std::string> with_finished_work(const RunState& state, std::vector<std::string> paths) {
-  std::erase_if(paths, [&state](const std::string& path) {
-    const StepState* step = state.find_step(path);
-    return step == nullptr || !has_finished_work(state, *step);
-  });
-  return paths;
-}
-
-std::string repeated_steps_text(const RunState& state, const std::vector<std::string>& paths) {
-  constexpr std::size_t kRoom = 120;
-  const std::vector<std::string> finished = with_finished_work(state, paths);
-  const std::vector<RepeatedName> names = repeated_names(state, {finished.begin(), finished.end()});
-  std::string text;
-  std::vector<RepeatedName> once;
-  std::vector<RepeatedName> enclosing;
-  std::size_t others = 0;
-  for (const RepeatedName& name : names) {
-    text += fmt::format("{}\"{}\"{}", text.empty() ? "" : ", ", name.shown,
-                        name.is_once ? " (not idempotent)" : "");
-    if (name.is_once) {
-      once.push_back(name);
-    } else {
-      others += name.steps;
-    }
-    for (auto path = parent_path(name.path); !path.empty(); path = parent_path(path)) {
-      const StepState* outer = state.find_step(path);
-      if (outer != nullptr && has_result(outer->state) &&
-          std::ranges::count(enclosing, path, &RepeatedName::path) == 0) {
-        enclosing.push_back({.path = path, .steps = 1, .shown = shown_step(state, path)});
-      }
-    }
-  }
-  if (text.size() > kRoom) {
-    text = once.empty() ? folded_names(names, kRoom / 2) : folded_once_names(once);
-    if (!once.empty() && others > 0) {
-      text += fmt::format(", and {} idempotent {}", others, others == 1 ? "step" : "steps");
-    }
-  }
-  return enclosing.empty() ? text
-                           : text + ", with the idempotent calls of " + folded_names(enclosing, 30);
-}
-
 std::string once_steps_text(const RunState& state, const Repetitions& repetitions) {
   std::set<std::string_view> paths;
   for (const auto& [effect, is_confirmed] : repetitions) {
@@ -172,22 +130,6 @@ std::string rewind_target(const RunState& state, const std::vector<const StepSta
     }
   }
   return std::string(path);
-}
-
-std::string rereading_step(const RunState& state, const std::vector<InputChange>& changes) {
-  for (const StepState* step : next_session(state).unfinished) {
-    const std::vector<const CallState*> calls = state.calls_of(*step);
-    if (calls.empty() || calls.back()->end == CallState::End::ok || calls.back()->intents.empty()) {
-      continue;
-    }
-    const std::string source = string_field(calls.back()->intents.back(), "rereads_inputs_of");
-    for (const InputChange& change : changes) {
-      if (!change.file.empty() && std::ranges::count(change.steps, source, &StepState::path) > 0) {
-        return step->path;
-      }
-    }
-  }
-  return {};
 }
 
 }  // namespace runbook

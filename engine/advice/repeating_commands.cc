@@ -31,9 +31,12 @@ std::vector<std::string> restarted_steps(const RunState& state,
                                          const CommandLine::Options& options) {
   std::vector<std::string> steps;
   std::set<std::string_view> reruns;
+  std::vector<std::string> reused;
   for (const CommandLine::Option& option : options) {
     if (option.flag == "--rerun") {
       reruns.insert(option.step);
+    } else if (option.flag == "--reuse") {
+      reused.push_back(option.step);
     } else if ((option.flag == "--to" || option.flag == "--from") &&
                has_steps_under(state, option.step)) {
       steps = forgotten_by_rewind(state, option.step);
@@ -43,8 +46,12 @@ std::vector<std::string> restarted_steps(const RunState& state,
     }
   }
   for (const StepState& step : state.steps) {
-    if (!reruns.empty() && is_under_any(step.path, reruns) &&
-        !is_kept_by_decision(state, step.path, reruns)) {
+    std::string_view named = reruns.empty() ? std::string_view() : step.path;
+    while (!named.empty() && !reruns.contains(named)) {
+      named = parent_path(named);
+    }
+    if (!named.empty() && !is_kept_by_decision(state, step.path, reruns) &&
+        !is_reused_inside(state, step.path, named, reused)) {
       steps.push_back(step.path);
     }
   }
@@ -68,15 +75,11 @@ RankedAnswer with_repeated_work(const RunState& state, RankedAnswer suggestion,
   }
   const std::string names = once_steps_text(state, calls);
   suggestion.repeats_calls |= !names.empty();
-  if (suggestion.name.empty()) {
-    const std::string files = rewritten_files(state, steps);
-    suggestion.meaning += files.empty() ? "" : "; overwrites " + files;
-    suggestion.meaning += names.empty() ? "" : "; repeats " + names;
-    const std::string keys = renewed_keys_text(state, suggestion.options);
-    suggestion.meaning += keys.empty() ? "" : "; " + keys;
-  } else {  // it answers a correction
-    suggestion.repeated = "repeats " + repeated_steps_text(state, steps);
-  }
+  const std::string files = rewritten_files(state, steps);
+  suggestion.meaning += files.empty() ? "" : "; overwrites " + files;
+  suggestion.meaning += names.empty() ? "" : "; repeats " + names;
+  const std::string keys = renewed_keys_text(state, suggestion.options);
+  suggestion.meaning += keys.empty() ? "" : "; " + keys;
   if (const CallState* open = call_blocking_rewind(calls);
       open != nullptr && suggestion.has("--to")) {
     suggestion.repeats_calls = true;

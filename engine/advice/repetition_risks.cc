@@ -16,6 +16,7 @@
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/locations/left_files.h"
 #include "engine/journal/next_session.h"
+#include "engine/journal/records/change_options.h"
 #include "engine/journal/records/input_changes.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/records/recorded_values.h"
@@ -100,7 +101,8 @@ class RiskFinder {
         history_.may_have_effect(step) || (usage != nullptr && usage->exports_output);
     // A resume repeats an unfinished step's only call anyway.
     const bool is_kept = has_result(step.state) || step.handled || acts_after_other_call(step);
-    if (only_waits(step.kind) || has_operator_decision(step) || !has_changed || !is_kept) {
+    if (only_waits(step.kind) || has_operator_decision(step) || !has_changed || !is_kept ||
+        inherited_option(state_, step.path, &ChangeOptions::on_change).value == "rerun") {
       return nullptr;
     }
     if (const StepState* later = order_.later_effect(step)) {
@@ -144,12 +146,10 @@ class RiskFinder {
 
 std::vector<std::string> tags_created_in(const RunState& state,
                                          const std::set<std::string_view>& steps) {
-  constexpr std::string_view kPrefix = "refs/tags/";
   std::vector<std::string> tags;
-  for (const auto& [name, ref] : left_refs(state, {})) {
-    if (name.starts_with(kPrefix) && !ref.is_fetched && !ref.id.empty() &&
-        steps.contains(ref.steps.back())) {
-      tags.push_back(shell_word(name.substr(kPrefix.size())));
+  for (const auto& [step, names] : tags_by_step(state)) {
+    if (steps.contains(step)) {
+      tags.insert(tags.end(), names.begin(), names.end());
     }
   }
   return tags;
@@ -178,6 +178,17 @@ StepRisks risks_of_steps(const RunState& state, const std::set<std::string_view>
 }
 
 }  // namespace
+
+std::map<std::string, std::vector<std::string>> tags_by_step(const RunState& state) {
+  constexpr std::string_view kPrefix = "refs/tags/";
+  std::map<std::string, std::vector<std::string>> tags;
+  for (const auto& [name, ref] : left_refs(state, {})) {
+    if (name.starts_with(kPrefix) && !ref.is_fetched && !ref.id.empty()) {
+      tags[ref.steps.back()].push_back(shell_word(name.substr(kPrefix.size())));
+    }
+  }
+  return tags;
+}
 
 std::string renewed_keys_text(const RunState& state, const CommandLine::Options& options) {
   const std::set<std::string> random = scopes_with_random_values(state);

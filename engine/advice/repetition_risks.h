@@ -1,7 +1,8 @@
 #pragma once
-// The one test of whether it is harmless to run finished steps again. It decides recommendations
-// and whether --from needs a confirmation.
+// The one test of whether it is harmless to run finished steps again. It decides whether --from and
+// --restart need a confirmation.
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -27,6 +28,8 @@ RepetitionRisks repetition_risks(const RunState& state, const CommandLine::Optio
 /// Returns the reason about the `uuid` and `random` values that they discard, if they do.
 std::string renewed_keys_text(const RunState& state, const CommandLine::Options& options);
 
+/// Returns the Git tags that each step has created, as shell words.
+std::map<std::string, std::vector<std::string>> tags_by_step(const RunState& state);
 /// Returns the shell command that deletes the tags; nothing if there are none.
 std::string tag_removal(const RepetitionRisks& risks);
 

@@ -38,8 +38,6 @@ std::string_view key_label(PromptKey key) {
       return "[q]uit";
     case PromptKey::resume:
       return "[r]esume";
-    case PromptKey::select:
-      return "[s]elect";
     case PromptKey::this_step:
       return "[t]his step";
     case PromptKey::reuse:

@@ -9,7 +9,7 @@ namespace runbook {
 
 enum class PromptKey : char {
   approve = 'a',
-  begin = 'b',    ///< --from, at the first step
+  begin = 'b',    ///< cancels the run, and starts a new one
   proceed = 'c',  ///< accepts a change that no finished step has used
   deny = 'd',
   rerun = 'e',  ///< --rerun
@@ -24,7 +24,6 @@ enum class PromptKey : char {
   repeat = 'p',  ///< --repeat
   quit = 'q',
   resume = 'r',  ///< never beside another word that starts with r: a key counts after a pause
-  select = 's',
   this_step = 't',
   reuse = 'u',     ///< keeps finished work, although something has changed
   new_call = 'w',  ///< --new

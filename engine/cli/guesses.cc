@@ -48,6 +48,14 @@ constexpr auto kGuessedCommands = std::to_array<CommandLineGuess>({
 });
 
 constexpr auto kGuessedOptions = std::to_array<CommandLineGuess>({
+    {"--ANSWER",
+     "replace each --ANSWER with --rerun to run that step again, or with --reuse to keep its old "
+     "work",
+     "--same"},
+    {"--ANSWER",
+     "replace --ANSWER with --continue to finish only the unfinished run, or with --restart to do "
+     "all steps again",
+     "--restart"},
     {"--dry-run --dryrun --dry --plan --check --simulate --diff --noop",
      "a dry run exists only for run, resume, undo and prune: runbook plan RECIPE, or runbook "
      "resume --dry-run"},

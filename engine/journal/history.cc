@@ -37,11 +37,17 @@ void forget_calls(RunState& state, const StepState& step) {
   }
 }
 
-bool is_in_forgotten_scope(const std::unordered_set<std::string_view>& forgotten,
+/// A step that is kept inside a forgotten one keeps its records.
+bool is_in_forgotten_scope(const RunState& state,
+                           const std::unordered_set<std::string_view>& forgotten,
                            std::string_view scope) {
   for (; !scope.empty(); scope = parent_path(scope)) {
     if (forgotten.contains(scope)) {
       return true;
+    }
+    if (const StepState* step = state.find_step(scope);
+        step != nullptr && !has_operator_decision(*step)) {
+      return false;
     }
   }
   return false;
@@ -245,10 +251,10 @@ void forget_results(RunState& state, const event::RunRewound& rewound) {
     reopen(state, path);
   }
   std::erase_if(state.values, [&](const auto& value) {
-    return is_in_forgotten_scope(forgotten, scope_of_key(value.first));
+    return is_in_forgotten_scope(state, forgotten, scope_of_key(value.first));
   });
   for (auto question = state.questions.begin(); question != state.questions.end();) {
-    if (is_in_forgotten_scope(forgotten, question->first)) {
+    if (is_in_forgotten_scope(state, forgotten, question->first)) {
       state.forgotten_questions.insert_or_assign(question->first, std::move(question->second));
       question = state.questions.erase(question);
     } else {

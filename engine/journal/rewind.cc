@@ -17,6 +17,7 @@
 #include "engine/base/text/shown_text.h"
 #include "engine/base/text/suggestion.h"
 #include "engine/journal/loops/loop_records.h"
+#include "engine/journal/records/change_options.h"
 #include "engine/journal/shown_step.h"
 
 namespace runbook {
@@ -186,8 +187,23 @@ void refuse_step(const RunState& state, std::string_view path) {
               fmt::format("the run has no step \"{}\"{}", path, near_step(state, path)));
 }
 
-std::vector<std::string> forgotten_by_rerun(const RunState& state, std::string_view path) {
-  return forgotten_paths(state, path, false);
+std::vector<std::string> forgotten_by_rerun(const RunState& state, std::string_view path,
+                                            const std::vector<std::string>& reused) {
+  std::vector<std::string> paths = forgotten_paths(state, path, false);
+  std::erase_if(
+      paths, [&](const std::string& step) { return is_reused_inside(state, step, path, reused); });
+  return paths;
+}
+
+bool is_reused_inside(const RunState& state, std::string_view path, std::string_view outer,
+                      const std::vector<std::string>& reused) {
+  for (; path != outer && is_under(path, outer); path = parent_path(path)) {
+    if (std::ranges::count(reused, path) > 0 ||
+        records::kChangeOptions.find(state, path).value_or(ChangeOptions()).on_change == "reuse") {
+      return true;
+    }
+  }
+  return false;
 }
 
 std::vector<std::string> forgotten_by_rewind(const RunState& state, std::string_view path) {

@@ -16,9 +16,14 @@ std::string near_step(const RunState& state, std::string_view path);
 [[noreturn]] void refuse_step(const RunState& state, std::string_view path);
 
 /// Returns the paths that `--rerun PATH` forgets: that of the step (or group), those below it, and
-/// those above it, of which only the results go. See also is_kept_by_decision(). Throws
-/// Error(step_not_found).
-std::vector<std::string> forgotten_by_rerun(const RunState& state, std::string_view path);
+/// those above it, of which only the results go. See also is_kept_by_decision() and
+/// is_reused_inside(). Throws Error(step_not_found).
+std::vector<std::string> forgotten_by_rerun(const RunState& state, std::string_view path,
+                                            const std::vector<std::string>& reused = {});
+/// A rerun of `outer` keeps a step below it that has on_change = 'reuse', or that --reuse names,
+/// with the steps inside that one.
+bool is_reused_inside(const RunState& state, std::string_view path, std::string_view outer,
+                      const std::vector<std::string>& reused = {});
 
 /// Returns the paths that `rewind --to PATH` forgets: those of a rerun, and every step that first
 /// began after this one first did. Kept are what runs beside it in the same each or parallel,

@@ -132,12 +132,33 @@ class Lexer {
     return all;
   }
 
- private:
-  /// Skips white space, and returns whether this character follows.
-  bool is_next(char c) {
-    at_ = std::min(source_.find_first_not_of(" \t\r\n", at_), source_.size());
-    return source_.substr(at_).starts_with(c);
+  /// Returns the words, string literals and other characters, without comments and white space.
+  std::vector<std::string_view> tokens() {
+    std::vector<std::string_view> all;
+    while (!is_at_end()) {
+      const std::size_t begin = at_;
+      const bool is_comment = source_.substr(at_).starts_with("--");
+      if (is_word_character(source_[at_])) {
+        next_word();
+      } else {
+        skip(source_[at_]);
+      }
+      if (!is_comment) {
+        all.push_back(source_.substr(begin, at_ - begin));
+      }
+    }
+    return all;
   }
+
+ private:
+  /// Skips white space.
+  bool is_at_end() {
+    at_ = std::min(source_.find_first_not_of(" \t\r\n", at_), source_.size());
+    return at_ == source_.size();
+  }
+
+  /// Skips white space, and returns whether this character follows.
+  bool is_next(char c) { return !is_at_end() && source_[at_] == c; }
 
   /// REQUIRES: a quote stands here.
   std::string quoted_text() {
@@ -288,6 +309,10 @@ bool assigns_name(std::string_view source, std::string_view name) {
     }
   }
   return false;
+}
+
+std::vector<std::string_view> find_tokens(std::string_view source) {
+  return Lexer(source).tokens();
 }
 
 std::string find_literals(std::string_view source) {

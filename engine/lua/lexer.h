@@ -51,6 +51,9 @@ bool names_null(std::string_view source);
 /// Returns the string literals, each followed by a NUL character. REQUIRES: the source compiles.
 std::string find_literals(std::string_view source);
 
+/// Returns the words, string literals and other characters, without comments and white space.
+std::vector<std::string_view> find_tokens(std::string_view source);
+
 /// Where a step, group, each … is given its name.
 struct NamePlace {
   std::vector<std::string> texts;  ///< those in the first argument, in order; may be none

@@ -10,14 +10,14 @@
 #include <string>
 #include <utility>
 
-#include "engine/advice/conflict_answers.h"
+#include "engine/advice/correction_plan.h"
 #include "engine/advice/decision.h"
-#include "engine/advice/input_answers.h"
 #include "engine/advice/invocation.h"
+#include "engine/advice/plan_answers.h"
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/shown_step.h"
-#include "engine/operator/rerun_selection.h"
+#include "engine/operator/plan_prompt.h"
 #include "engine/session/chosen_answer.h"
 #include "engine/session/conflict_report.h"
 #include "engine/session/repeated_command.h"
@@ -40,23 +40,6 @@ void add_conflict_evidence(Prompt& prompt, const std::string& text, std::size_t 
     }
     prompt.lines.push_back("  " + line);
   }
-}
-
-Prompt correction_prompt(const RunState& state, const ReplayConflict& conflict,
-                         const Decision& decision) {
-  constexpr std::size_t kDetailRows = 4;
-  Prompt prompt;
-  prompt.lines = {correction_heading(conflict.shown_text())};
-  add_conflict_evidence(prompt, conflict.details, kDetailRows);
-  prompt.lines.insert(prompt.lines.end(), decision.findings.begin(), decision.findings.end());
-  prompt.add_answers(decision.answers);
-  if (correction_list(state).entries.size() > 1) {
-    prompt.choices.push_back(
-        choice_of(PromptKey::select, "repeats only the steps that you choose"));
-  }
-  prompt.choices.push_back(
-      choice_of(PromptKey::leave, "prints the commands, to start over or decide later"));
-  return prompt;
 }
 
 Prompt conflict_prompt(const RunState& state, const ReplayConflict& conflict,
@@ -83,18 +66,13 @@ Task<bool> ask_about_conflict(OperatorDialog& dialog, const ReplayConflict& conf
   const Decision decision = decision_of(
       state, run, conflict,
       complete({"resume", run}, invocation_of(next, run), CommandUse::after_session).options);
-  Prompt shown = asks_about_correction(state, conflict)
-                     ? correction_prompt(state, conflict, decision)
-                     : conflict_prompt(state, conflict, decision);
+  Prompt shown = conflict_prompt(state, conflict, decision);
   shown.step = conflict.step;
   shown.stays = true;
   std::optional<std::string> typed;
   CommandLine::Options options;
   try {
     typed = co_await dialog.prompt(std::move(shown), turn.node());
-    if (is_key(typed, PromptKey::select)) {
-      options = co_await select_reruns(dialog, state, conflict.step, turn.node());
-    }
   } catch (const Cancelled&) {
     co_return !dialog.parts.session.is_stopping();  // a mark or skip has decided it
   }
@@ -111,7 +89,62 @@ Task<bool> ask_about_conflict(OperatorDialog& dialog, const ReplayConflict& conf
   co_return !options.empty();
 }
 
+/// Asks about each undecided entry. Returns false if a question is left open.
+Task<bool> ask_about_plan(OperatorDialog& dialog, const std::vector<ReplayConflict>& conflicts,
+                          CorrectionPlan& plan) {
+  const std::string& step = conflicts.front().step;
+  const OperatorDialog::Turn turn(dialog, step, dialog.parts.session.root.cancel);
+  std::vector<std::string> heading{correction_heading(conflicts)};
+  while (const std::optional<std::size_t> position = next_question(plan)) {
+    Prompt shown = plan_prompt(plan[*position]);
+    shown.step = step;
+    shown.lines.insert(shown.lines.begin(), heading.begin(), heading.end());
+    heading.clear();
+    std::optional<std::string> typed;
+    try {
+      typed = co_await dialog.prompt(std::move(shown), turn.node());
+    } catch (const Cancelled&) {
+      co_return false;
+    }
+    if (!apply_plan_reply(plan, *position, typed)) {
+      co_return false;
+    }
+  }
+  co_return true;
+}
+
 }  // namespace
+
+Task<std::optional<RunOptions>> follow_plan(OperatorDialog& dialog, const RunOptions& options,
+                                            const std::vector<ReplayConflict>& conflicts) {
+  constexpr int kMostFollowedPlans = 5;  // a file that never stops changing must not cause a loop
+  const Session& session = dialog.parts.session;
+  if (session.is_stopping()) {
+    co_return std::nullopt;
+  }
+  co_await dialog.parts.journal.durable();
+  CorrectionPlan plan = correction_plan(session.state(), conflicts);
+  RunOptions next = options_after_question(options, session.state());
+  bool is_decided = false;
+  if (!next_question(plan)) {
+    is_decided = !plan.empty() && ++next.followed_plans <= kMostFollowedPlans;
+  } else if (dialog.reporter.observer.can_ask()) {
+    is_decided = co_await ask_about_plan(dialog, conflicts, plan);
+  }
+  if (!is_decided || session.is_stopping()) {
+    co_return std::nullopt;
+  }
+  if (std::ranges::count(plan, CorrectionEntry::Verdict::rerun, &CorrectionEntry::verdict) > 0) {
+    dialog.reporter.notice(
+        fmt::format("{}, so this resume {}", correction_heading(conflicts), decided_text(plan)));
+    // A gate that asks again shows other values.
+    std::erase_if(next.approve, [&session](const std::string& gate) {
+      return session.state().questions.contains(gate);
+    });
+  }
+  add_typed_options(next, plan_options(plan));
+  co_return next;
+}
 
 Task<std::optional<RunOptions>> decide_conflicts(OperatorDialog& dialog, const RunOptions& options,
                                                  const std::vector<ReplayConflict>& conflicts) {
@@ -126,7 +159,8 @@ Task<std::optional<RunOptions>> decide_conflicts(OperatorDialog& dialog, const R
     const auto covers = [&conflict](const std::string& step) {
       return is_under(conflict.step, step);
     };
-    if (std::ranges::any_of(next.rerun, covers) ||
+    // The plan depends on the other answers, so the next session asks about it.
+    if (asks_about_correction(conflict) || std::ranges::any_of(next.rerun, covers) ||
         (has_answer && std::ranges::count(next.reuse, conflict.step) > 0)) {
       continue;
     }

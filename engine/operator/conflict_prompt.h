@@ -15,4 +15,9 @@ namespace runbook {
 Task<std::optional<RunOptions>> decide_conflicts(OperatorDialog& dialog, const RunOptions& options,
                                                  const std::vector<ReplayConflict>& conflicts);
 
+/// The same for conflicts that are all about corrections. It asks only about the undecided entries
+/// of their plan, so it may need no terminal.
+Task<std::optional<RunOptions>> follow_plan(OperatorDialog& dialog, const RunOptions& options,
+                                            const std::vector<ReplayConflict>& conflicts);
+
 }  // namespace runbook

@@ -6,6 +6,7 @@
 #include <iterator>
 #include <utility>
 
+#include "engine/advice/correction_plan.h"
 #include "engine/journal/cancel_reasons.h"
 #include "engine/journal/shown_step.h"
 #include "engine/journal/submission.h"
@@ -152,6 +153,9 @@ Task<void> RunningSession::drive_recipe() {
     context_.reporter.report(notice);
   }
   warn_of_work_with_old_value(*run_, options_);
+  if (!options_.rerun.empty()) {
+    run_->edits.update_options();
+  }
   former_results_ = record_reruns(parts_, std::exchange(options_.rerun, {}));
   watch_env_files(parts_.session, env_files_);
   watch_rerun_outputs(parts_.session);
@@ -323,7 +327,14 @@ Task<void> RunningSession::decide() {
   }
   if (!conflicts.empty()) {
     questions_->keep_approvals();
-    result_.answered = co_await decide_conflicts(*dialog_, options_, conflicts);
+    const bool has_plan = asks_about_corrections(conflicts);
+    Task<std::optional<RunOptions>> answer = has_plan
+                                                 ? follow_plan(*dialog_, options_, conflicts)
+                                                 : decide_conflicts(*dialog_, options_, conflicts);
+    result_.answered = co_await std::move(answer);
+    if (result_.answered && has_plan) {
+      result_.report.error.value().detail[kFollowsPlan] = true;
+    }
     if (result_.answered) {
       result_.next = SessionResult::Next::go_on;
       result_.rerun = result_.answered->rerun;

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "engine/advice/next_commands.h"
+#include "engine/advice/plan_answers.h"
 #include "engine/advice/suggested_commands.h"
 #include "engine/base/advice_text.h"
 #include "engine/base/ci_job.h"
@@ -96,6 +97,16 @@ Decision idle_rival_advice(const Rival& rival, const NewRunCommands& commands) {
     CommandLine restart = *commands.restart;
     restart.needs_confirmation = !rival.repeats.empty();
     advice.answers.push_back({"or cancel it and start over", {std::move(restart)}});
+    // People paste the first command, and neither answer is a safe default.
+    CommandLine choice = *commands.restart;
+    std::ranges::replace(choice.options, CommandLine::Option{"--restart"},
+                         CommandLine::Option{kAnswerPlaceholder});
+    advice.answers.insert(
+        advice.answers.begin(),
+        {fmt::format("replace {} with --continue to finish only that run, or with --restart{} to "
+                     "do all steps again",
+                     kAnswerPlaceholder, rival.repeats.empty() ? "" : " --yes"),
+         {std::move(choice)}});
   }
   if (rival.lock.empty()) {
     add_start_answer(advice, kStartAnother, commands);

@@ -7,6 +7,7 @@
 #include <variant>
 #include <vector>
 
+#include "engine/advice/plan_answers.h"
 #include "engine/base/advice_text.h"
 #include "engine/base/duration.h"
 #include "engine/session/repeated_command.h"
@@ -67,8 +68,11 @@ void add_typed_options(RunOptions& options, const CommandLine::Options& typed) {
 
 void apply_answer(RunOptions& options, const Answer& answer) {
   add_typed_options(options, answer.command.value().options);
-  if (answer.key == PromptKey::from || answer.key == PromptKey::begin ||
-      answer.key == PromptKey::rewind || answer.key == PromptKey::rerun) {
+  add_typed_options(options, plan_options(answer.plan));
+  if (answer.key == PromptKey::from || answer.key == PromptKey::rewind ||
+      answer.key == PromptKey::rerun ||
+      std::ranges::count(answer.plan, CorrectionEntry::Verdict::rerun, &CorrectionEntry::verdict) >
+          0) {
     options.approve.clear();
   }
 }

@@ -74,7 +74,7 @@ std::vector<Sentence> new_results(const RunState& state, const std::string& run,
 }
 
 Sentence kept_steps_warning(const RunState& state, const std::string& run, bool is_over) {
-  auto [repeated, kept] = steps_kept_after_rerun(state);
+  auto [repeated, kept] = steps_kept_after_rerun(state, true);
   std::erase_if(kept, [&state](const StepState* step) {  // it has a warning of its own
     return records::kReplayWarning.exists(state, step->path, "changed_parameter ");
   });

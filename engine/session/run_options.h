@@ -69,7 +69,8 @@ struct RunOptions {
   std::string from{};           ///< --from STEP, already confirmed; empty once the run is rewound
   bool has_yes = false;         ///< --yes, which the commands that repeat `from` keep
   bool is_from_prompt = false;  ///< the operator has chosen `from` with a key
-  bool is_reuse_from_prompt = false;         ///< likewise for `reuse`
+  bool is_reuse_from_prompt = false;  ///< likewise for `reuse`
+  int followed_plans = 0;  ///< the plans for a correction that the command has carried out unasked
   std::vector<std::string> as_new, as_same;  ///< --new STEP, --same NEW[=OLD]
   std::vector<std::string> removed{};        ///< --removed STEP
   bool cancel_on_failure = false;            ///< a session that fails ends the run for good

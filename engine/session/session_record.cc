@@ -264,7 +264,8 @@ std::vector<FormerResult> record_reruns(EngineParts& parts, const std::vector<st
         known != nullptr && has_result(known->state)) {
       former.push_back({step, known->value});
     }
-    std::vector<std::string> forgotten = forgotten_by_rerun(state, step);
+    std::vector<std::string> forgotten =
+        forgotten_by_rerun(state, step, parts.session.settings.reuse);
     record_interrupted_rollbacks(parts.session, forgotten);
     for (const CallState* call :
          calls_among(repeated_by_rewind(state, step, forgotten), EffectSource::open_call)) {

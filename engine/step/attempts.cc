@@ -9,6 +9,7 @@
 #include "engine/base/duration.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/journal/moved_calls.h"
+#include "engine/journal/records/change_options.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/waits/suspended_waits.h"
 #include "engine/step/dry_run.h"
@@ -151,6 +152,24 @@ void AttemptRunner::fail(Error error) const {
   throw error;
 }
 
+/// `idempotent` matters only together with on_change, so most steps need no record.
+void record_change_options(Session& session, const std::string& path, const StepSpec& spec) {
+  const StepOptions& options = spec.options;
+  if (options.on_change.empty() &&
+      (!options.idempotent ||
+       inherited_option(session.state(), path, &ChangeOptions::on_change).value != "rerun")) {
+    return;
+  }
+  const std::string_view owner = path_of_options(path, spec.kind);
+  const auto known = records::kChangeOptions.find(session.state(), owner);
+  ChangeOptions present = known.value_or(ChangeOptions());
+  present.on_change = options.on_change;
+  present.idempotent = options.idempotent;
+  if (known != present) {
+    session.journal.append(records::kChangeOptions.event(present, owner));
+  }
+}
+
 // Runs the body once. Throws if the session is being stopped or the enclosing step was cancelled.
 Task<AttemptEnd> AttemptRunner::run_once() {
   // On the heap, because malloc is much slower for a coroutine frame of more than 1 kB.
@@ -162,6 +181,7 @@ Task<AttemptEnd> AttemptRunner::run_once() {
   attempt.parent = outer.attempt;
   attempt.on_replay =
       spec.options.on_replay == OnReplay::unset ? outer.on_replay : spec.options.on_replay;
+  record_change_options(session, path, spec);
   session.inputs.begin_attempt(*session.state().find_step(path),
                                attempt.on_replay == OnReplay::reuse);
   attempt.is_retry = is_retry;

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "engine/base/json.h"
+#include "engine/journal/records/change_options.h"
 
 namespace runbook {
 
@@ -27,6 +28,7 @@ struct ExpectedRequest {
   bool is_unloaded_call = false;  ///< a recipe that the run has not called, whose steps are unknown
   Json question =
       Json::value_t::null;  ///< the `text` and `show` of a question, if they are certain
+  ChangeOptions options{};
 };
 
 /// Evaluates the recipe. `wanted` has the paths whose enclosing steps must be entered.

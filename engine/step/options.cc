@@ -146,9 +146,9 @@ StepOptions read_step_options(const Json& options, const std::vector<std::string
   if (!options.is_object()) {
     refuse_option("the options of a step", "a table");
   }
-  std::vector<std::string_view> known{"retry",      "timeout",  "probe",      "undo",
-                                      "idempotent", "reads",    "on_unknown", "renamed_from",
-                                      "evidence",   "on_replay"};
+  std::vector<std::string_view> known{"retry",      "timeout",   "probe",      "undo",
+                                      "idempotent", "reads",     "on_unknown", "renamed_from",
+                                      "evidence",   "on_replay", "on_change"};
   known.insert(known.end(), also.begin(), also.end());
   refuse_unknown(options, known, "a step");
   for (const char* function : {"probe", "undo"}) {
@@ -173,6 +173,13 @@ StepOptions read_step_options(const Json& options, const std::vector<std::string
       refuse_option("on_replay", R"("reuse", "repeat" or "ask")");
     }
     result.on_replay = *policy;
+  }
+  if (options.contains("on_change")) {
+    const Json& value = options["on_change"];
+    if (value != "ask" && value != "rerun" && value != "reuse") {
+      refuse_option("on_change", R"("ask", "rerun" or "reuse")");
+    }
+    result.on_change = value.get<std::string>();
   }
   if (options.contains("evidence")) {
     result.evidence = read_evidence(options["evidence"]);

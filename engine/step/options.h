@@ -55,6 +55,7 @@ struct StepOptions {
 
   Evidence evidence = Evidence::local;  ///< of the probe
   OnReplay on_replay = OnReplay::unset;
+  std::string on_change;  ///< "ask", "rerun" or "reuse"; empty if it is inherited
 };
 
 /// Parses the option on_replay; nullopt if the value is not "reuse", "repeat" or "ask".

@@ -1,5 +1,8 @@
 #include "engine/view/run_json.h"
 
+#include <array>
+#include <cstddef>
+
 #include "engine/advice/next_commands.h"
 #include "engine/advice/run_warnings.h"
 #include "engine/base/ci_job.h"
@@ -119,6 +122,19 @@ OrderedJson expected_steps_json(const ExpectedSteps& expected) {
   return json;
 }
 
+OrderedJson plan_json(const CorrectionPlan& plan) {
+  constexpr std::array kVerdicts{"rerun", "reuse", "undecided"};
+  OrderedJson steps = OrderedJson::array();
+  for (const CorrectionEntry& entry : plan) {
+    for (const std::string& step : entry.steps) {
+      steps.push_back({{"step", step},
+                       {"verdict", kVerdicts.at(static_cast<std::size_t>(entry.verdict))},
+                       {"outdated", entry.is_outdated}});
+    }
+  }
+  return steps;
+}
+
 }  // namespace
 
 OrderedJson run_head_json(const RunState& state, const RunFacts& facts) {
@@ -180,6 +196,12 @@ OrderedJson status_json(const RunState& state, const RunFacts& facts) {
   const Decision decision = decision_of(state, known);
   for (const CommandLine& command : safe_commands(decision)) {
     json["next"].push_back(facts.state_option.line(command));
+  }
+  for (const Answer& answer : decision.answers) {
+    if (!answer.plan.empty()) {
+      json["choices"].push_back({{"command", facts.state_option.line(answer.command.value())},
+                                 {"steps", plan_json(answer.plan)}});
+    }
   }
   if (decision.is_choice) {
     json["must_choose"] = true;

@@ -98,9 +98,19 @@ local function request(path, snapshot, fn, ...)
   return status, value
 end
 
+--- Returns the ChangeOptions of a step or loop. An unknown value decides nothing.
+local function change_options(options)
+  local function text(value)
+    return value == nil and '' or type(value) == 'string' and value or 'ask'
+  end
+  return native.is_listing and type(options) == 'table' and {
+    on_change = text(options.on_change), on_replay = text(options.on_replay), idempotent = options.idempotent == true,
+  }
+end
+
 local function step(name, options, fn, question)
   local path = native.path(scope, name)
-  native.reach(path, item_path, options and options.renamed_from, fn, false, question)
+  native.reach(path, item_path, options and options.renamed_from, fn, false, question, change_options(options))
   local status, value, is_pending = request(path, function()
     return capture.snapshot(fn)
   end, fn)
@@ -136,12 +146,12 @@ function host.group(name, fn, options)
   return raising(enter(native.path(scope, name), fn))
 end
 
-function host.fan_out(name, _, _, _, keys, items, fn, renamed_from, rollout)
+function host.fan_out(name, options, _, _, keys, items, fn, renamed_from, rollout)
   local loop = native.path(scope, name)
   local results, tolerated, failure, shared = {}, {}, nil, nil
   local uses_item = fn and capture.has_parameters(fn)
   local outer_item = item_path
-  native.reach(loop, item_path, renamed_from)
+  native.reach(loop, item_path, renamed_from, nil, false, nil, change_options(options))
   for index, key in ipairs(keys) do
     local item = items[index]
     item_path = native.path(loop, key, true)

@@ -54,6 +54,9 @@ end
 --- @field on_replay? 'reuse'|'repeat'|'ask' if a new attempt conflicts with an earlier one: use the earlier result,
 ---   make the call again, or let the operator decide (default: as in the enclosing step or the recipe's header).
 ---   'reuse' also keeps the step's work after a change of a file that Git does not track
+--- @field on_change? 'ask'|'rerun'|'reuse' if a correction affects the finished step: let the operator decide, run it
+---   again (a build), or keep it unless it has used the change (a backup). A step with a non-idempotent call needs
+---   `idempotent = true` for 'rerun' (default: as in the enclosing step or loop, or else 'ask')
 --- @field renamed_from? string the step's previous name or full path, such as 'team/pay ada'
 --- @field reads? boolean true if the whole step is read-only; each attempt then repeats its commands
 

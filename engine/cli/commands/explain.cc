@@ -62,7 +62,7 @@ std::string answers_text(const StopRow& row) {
                                                    "`--repeat`",
                                                    "`--new`",
                                                    "`--rerun` or `--from`",
-                                                   "`--rerun` or `--from`",
+                                                   "`--rerun` or `--reuse` for each step",
                                                    "`cancel`"};
   std::string text;
   for (const auto& [type, command] : row.answers) {

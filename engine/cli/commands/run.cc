@@ -58,15 +58,15 @@ bool can_resume(const std::optional<Error>& refusal) {
   return !refusal || refusal->code != Code::undo_begun;
 }
 
-/// Returns what can be chosen. What Enter chooses has a capital letter. `resume` is the command
-/// that applies changed parameters.
-std::string choices(const std::optional<Error>& refusal, bool can_restart, bool repeats_work,
+/// Returns the choices, of which none is a default. `resume` is the command that applies changed
+/// parameters.
+std::string choices(const std::optional<Error>& refusal, bool can_restart,
                     const std::string& resume) {
   const std::string others = can_restart ? "cancel and [b]egin again  sh[o]w: " : "sh[o]w: ";
   if (!refusal) {
-    return "[R]esume  ne[w] run  " + others;
+    return "[r]esume it, without its finished steps  ne[w] run  " + others;
   }
-  const char* fresh = repeats_work ? "ne[w] run" : "ne[W] run";
+  const char* fresh = "ne[w] run";
   if (refusal->code == Code::secret_changed) {
     return fmt::format("{}.\n{}  [r]esume with the rotated secret  {}", refusal->message, fresh,
                        others);
@@ -93,12 +93,8 @@ Choice ask_what_to_do(Context& context, const RunFacts& facts, const RunState& s
       "An unfinished run of this recipe exists: {} ({}, {}).\n{}{}{}", facts.row.id,
       phase_label(state, facts.driver != 0), ago(state.updated, facts.now),
       payments.empty() ? "" : fmt::format("Resuming checks the outcome of {}.\n", payments),
-      repeats.empty() ? "" : repeats + ".\n",
-      choices(refusal, can_restart, !repeats.empty(), resume));
+      repeats.empty() ? "" : repeats + ".\n", choices(refusal, can_restart, resume));
   while (std::optional<std::string> answer = ask_line(context, question)) {
-    if (answer->empty() && (!refusal || repeats.empty())) {
-      answer = std::string(1, static_cast<char>(refusal ? PromptKey::new_call : PromptKey::resume));
-    }
     answer = answer->size() == 1 ? std::string(1, static_cast<char>(std::tolower(
                                                       static_cast<unsigned char>(answer->front()))))
                                  : "";
@@ -222,10 +218,18 @@ int run_notifying(Context& context, Notifier& notifier) {
   }
   Choice choice = arguments.has("restart") ? Choice::restart : Choice::fresh;
   // A run for another value cannot be resumed in place of this one.
-  if (choice != Choice::restart && !options.beside_others && options.once_for.empty() &&
-      can_ask(arguments)) {
+  if (choice != Choice::restart && !options.beside_others && options.once_for.empty()) {
     const std::optional<Rival> rival = start.run_to_continue();
-    if (rival && is_of_chosen_profile(arguments, *store, rival->run)) {
+    const bool may_replace = rival && rival->run.is_own && rival->driver.pid == 0 &&
+                             rival->for_start(typed_environment(arguments)).can_restart &&
+                             options.rerun.empty() && !arguments.has("on");
+    if (const std::optional<int> exit =
+            may_replace
+                ? replace_failed_run(context, project, notifier, *store, options, rival->run)
+                : std::nullopt) {
+      return *exit;
+    }
+    if (rival && can_ask(arguments) && is_of_chosen_profile(arguments, *store, rival->run)) {
       choice = choose_how_to_start(context, project, notifier, *store, *rival, options);
     }
   }
@@ -245,7 +249,7 @@ int run(Context& context) {
 Command run_command() {
   using enum CommandParameter::Count;
   return {
-      "Everyday", "run", "run a recipe (offers to resume an unfinished run)",
+      "Everyday", "run", "run a recipe (asks about an unfinished run)",
       run_parameters(
           {{"recipe", "", "path or name of the recipe", required},
            {"--fresh", "", "start a new run, and leave an unfinished run as it is", optional},

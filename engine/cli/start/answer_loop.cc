@@ -8,11 +8,12 @@
 #include <utility>
 #include <vector>
 
+#include "engine/advice/plan_answers.h"
 #include "engine/base/advice_text.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/cli/shared/repeated_calls.h"
 #include "engine/cli/shared/terminal.h"
-#include "engine/operator/rerun_selection.h"
+#include "engine/operator/plan_prompt.h"
 #include "engine/resume/parameters/changed_parameters.h"
 #include "engine/session/chosen_answer.h"
 #include "engine/session/held_runs.h"
@@ -27,7 +28,7 @@ namespace {
 bool offers_keys(const Context& context, const std::optional<Error>& stop) {
   const Decision* decision = stop && can_ask(context.arguments) ? current_decision(*stop) : nullptr;
   return decision != nullptr && std::ranges::any_of(decision->answers, [](const Answer& answer) {
-           return answer.key.has_value();
+           return answer.key || !answer.plan.empty();
          });
 }
 
@@ -78,48 +79,39 @@ PromptKey ask_for_key(Context& context, const Error& stop, const std::string& qu
           "  " + plain_text(context.state_option.line(*command)) + "\n");
     }
   }
-  if (stop.detail.contains("selection")) {
-    choices.push_back(choice_of(PromptKey::select, "repeats only the steps that you choose"));
-  }
   choices.push_back(choice_of(PromptKey::leave, "prints the commands, to decide later"));
   return read_choice(context, std::move(choices));
 }
 
-/// Returns the answer that repeats the selected steps; nothing if the question is left open.
-std::optional<Answer> ask_for_selection(Context& context, const Json& detail) {
-  const Json& selection = detail.at("selection");
-  for (const Json& line : selection.at("lines")) {
-    context.err.write(plain_text(line.get<std::string>()) + "\n");
-  }
-  context.err.write("The other steps keep the old value. To decide later, press Enter.\n");
-  const Json& reruns = selection.at("reruns");
-  std::vector<std::size_t> positions;
-  for (std::string label = kSelectionLabel; positions.empty();
-       label = fmt::format("type numbers from 1 to {}", reruns.size())) {
-    const std::string typed = ask_line(context, label + ": ").value_or("");
-    if (typed.find_first_not_of(' ') == std::string::npos) {
-      return std::nullopt;
-    }
-    positions = selected_entries(typed, reruns.size());
-  }
-  CommandLine command{"resume"};
-  for (const Json& name : detail.at("parameters")) {
-    command.options.push_back(option_with_value("--may-change", name.get<std::string>()));
-  }
-  for (const std::size_t position : positions) {
-    for (const Json& step : reruns.at(position)) {
-      command.options.push_back({"--rerun", step.get<std::string>()});
+/// Asks about each undecided entry of the answer's plan. Returns false if one is left open.
+bool ask_about_plan(Context& context, const Error& stop, const std::string& question,
+                    Answer& answer) {
+  context.err.write(stop_findings(stop, question_style(context), question));
+  QuestionObserver observer(context);
+  RunReporter reporter(observer);
+  while (const std::optional<std::size_t> position = next_question(answer.plan)) {
+    const auto reply = ask_before_session(reporter, plan_prompt(answer.plan[*position]));
+    if (!apply_plan_reply(answer.plan, *position, reply)) {
+      return false;
     }
   }
-  return Answer{.command = command, .key = PromptKey::rerun};
+  return true;
 }
 
 /// Returns false if the operator leaves. REQUIRES: the command holds the run.
 bool ask_and_apply(Context& context, const Error& stop, const std::string& question,
                    RunOptions& options) {
+  for (Answer answer : stop.decision->answers) {
+    if (next_question(answer.plan)) {
+      const bool is_answered = ask_about_plan(context, stop, question, answer);
+      if (is_answered) {
+        apply_answer(options, answer);
+      }
+      return is_answered;
+    }
+  }
   const PromptKey key = ask_for_key(context, stop, question);
-  std::optional<Answer> chosen =
-      key == PromptKey::select ? ask_for_selection(context, stop.detail) : std::nullopt;
+  std::optional<Answer> chosen;
   for (const Answer& answer : stop.decision->answers) {
     if (answer.key == key) {
       chosen = answer;

@@ -16,9 +16,11 @@
 #include "engine/base/ci_variable.h"
 #include "engine/base/error.h"
 #include "engine/base/fs/temporary_directory.h"
+#include "engine/base/log.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/cli/shared/cluster_session.h"
 #include "engine/cli/shared/confirmation.h"
+#include "engine/cli/shared/recorded_run.h"
 #include "engine/cli/shared/repeated_calls.h"
 #include "engine/cli/shared/secret_names.h"
 #include "engine/cli/shared/session.h"
@@ -107,6 +109,42 @@ class RecipeRestart {
       context_.err.write("Nothing was changed.\n" + resume_advice(runs));
       return kNotConfirmed;
     }
+    return cancel(runs);
+  }
+
+  /// Returns the failed run if it is the only one to cancel, and a new run needs no question.
+  std::optional<RunRow> find_replaceable_run(const RunRow& row) {
+    const RunState state = read_run_state(store_, row.id);
+    if (state.phase != RunPhase::failed || state.session_open || state.cancel ||
+        !state.calls.empty() || runs_on_cluster(state)) {
+      return std::nullopt;
+    }
+    try {
+      if (context_.arguments.has("profile")) {
+        notifier_.choose_profile_for(store_, new_run_);
+      }
+      QuestionObserver observer(context_);
+      lock_ = check_local_start(observer);
+      RunOptions resumed = new_run_;
+      go_on_with(resumed, project_, store_, row);
+      const std::vector<RunRow> runs = find_runs();
+      if (runs.size() == 1 && runs.front().id == row.id && runs.front().head == state.last &&
+          parameters_ == state.created.parameters &&
+          !refusal_of_resume(context_, project_, store_, state, resumed) &&
+          may_repeat_with_present_options(context_.clock, store_, context_.modules, resumed)) {
+        return runs.front();
+      }
+    } catch (const LockNotFound&) {  // the start reports it
+      log_debug("the new run has no lock");
+    } catch (const Error& error) {  // the start reports it, or the unfinished run
+      log_debug(error.message);
+    }
+    options_.held_runs->release_all();
+    return std::nullopt;
+  }
+
+  /// Returns nullopt if the new run can start, and otherwise the exit code.
+  std::optional<int> cancel(const std::vector<RunRow>& runs) {
     const bool may_restore = std::ranges::any_of(runs, [this](const RunRow& row) {
       return is_ci_variable_set() || is_other_directory(options_, read_run_state(store_, row.id));
     });
@@ -176,6 +214,7 @@ class RecipeRestart {
     if (run.inputs && !run.inputs->url_secrets.empty()) {
       require_state_key(store_.shared(), "the secret part of a URL");
     }
+    parameters_ = run.inputs ? run.vault->to_references(run.inputs->values) : Json();
     return temporary->find_run(run.id).value().lock;
   }
 
@@ -372,9 +411,24 @@ class RecipeRestart {
   const RunOptions& options_;
   RunOptions new_run_;  ///< options_ with the profile
   std::string lock_;    ///< of the new run
+  Json parameters_;     ///< likewise, as its first event will have them
 };
 
 }  // namespace
+
+std::optional<int> replace_failed_run(Context& context, const Project& project, Notifier& notifier,
+                                      Store& store, const RunOptions& options, const RunRow& row) {
+  RecipeRestart restart(context, project, notifier, store, options);
+  const std::optional<RunRow> failed = restart.find_replaceable_run(row);
+  if (!failed) {
+    return std::nullopt;
+  }
+  if (const std::optional<int> exit = restart.cancel({*failed})) {
+    return exit;
+  }
+  options.held_runs->release_all();
+  return RunStart(context, project, notifier, store, options).start_without_cancelling();
+}
 
 int restart_recipe(Context& context, const Project& project, Notifier& notifier, Store& store,
                    const RunOptions& options) {

@@ -17,12 +17,10 @@ constexpr Answers kChangeAnswers{
     {{Remedy::reuse, "if it is still in place: skips the change, which the earlier attempt made"},
      {Remedy::repeat, "if it has been reverted or corrected since: makes the change again"},
      {Remedy::start_over}}};
-constexpr Answers kInputAnswers{
-    {{Remedy::reuse, "keeps the finished work and its old results, and continues"},
-     {Remedy::update_inputs},
-     {Remedy::cancel}}};
+constexpr Answers kInputAnswers{{{Remedy::update_inputs}, {Remedy::cancel}}};
 constexpr std::string_view kInputPrevention =
-    "if the step reads live data that Git does not track, set on_replay = 'reuse' on it";
+    "set on_change on the step, or on_replay = 'reuse' if it reads live data that Git does not "
+    "track";
 constexpr Answers kFileAnswers{{{Remedy::other, "`--rerun`"}, {Remedy::other, "`--accept-files`"}}};
 
 constexpr auto kStopTable = std::to_array<StopRow>({
@@ -174,7 +172,7 @@ constexpr auto kStopTable = std::to_array<StopRow>({
      .name = "old_commit",
      .condition = "HEAD has moved, and a finished step has run Git in the checkout, or has the old "
                   "commit in its result",
-     .answers = {{{Remedy::update_inputs}, {Remedy::reuse}}}},
+     .answers = {{{Remedy::update_inputs}}}},
     {.kind = StopKind::newer_run,
      .name = "newer_run",
      .code = Code::run_outdated,

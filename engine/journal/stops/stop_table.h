@@ -61,7 +61,7 @@ enum class StopKind : std::uint8_t {
 /// A cell of the table, from which an Answer is built.
 struct StopRemedy {
   /// engine/advice builds the commands of a conflict from these. `start_over` is --rerun or
-  /// `rewind`, and `update_inputs` the same for all outdated steps. The error of a stop that is not
+  /// `rewind`, and `update_inputs` the plan for a correction. The error of a stop that is not
   /// a conflict has its `other` answers.
   enum class Type : std::uint8_t {
     none,

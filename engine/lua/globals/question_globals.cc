@@ -23,8 +23,8 @@ namespace {
 
 /// A question has no body: nothing to try again, to probe or to undo.
 void refuse_options_of_bodies(const StepSpec& spec, const Json& options) {
-  for (const char* name :
-       {"retry", "timeout", "idempotent", "reads", "on_unknown", "on_replay", "probe", "undo"}) {
+  for (const char* name : {"retry", "timeout", "idempotent", "reads", "on_unknown", "on_replay",
+                           "on_change", "probe", "undo"}) {
     if (options.contains(name)) {
       refuse_question(
           spec, fmt::format(

@@ -6,8 +6,9 @@
 #include <functional>
 #include <utility>
 
+#include "engine/advice/correction_plan.h"
+#include "engine/advice/plan_answers.h"
 #include "engine/advice/repeating_commands.h"
-#include "engine/advice/repetition_risks.h"
 #include "engine/advice/suggested_commands.h"
 #include "engine/base/advice_text.h"
 #include "engine/base/numbers/hash.h"
@@ -22,6 +23,7 @@
 #include "engine/lua/library_search.h"
 #include "engine/resume/code/inserted_steps.h"
 #include "engine/resume/code/look_ahead.h"
+#include "engine/resume/code/present_options.h"
 #include "engine/resume/code/result_users.h"
 #include "engine/resume/code/same_code.h"
 #include "engine/resume/code/step_comparison.h"
@@ -177,9 +179,11 @@ Task<void> EditCheck::compare() {
   ignore_reformatted_steps(session_, versions);
   record_edited_code(session_);
   record_changed_approvals(session_);
+  update_options();
   if (!is_due) {
     co_return;
   }
+  ignore_edited_options(versions);
   comparison_ = std::make_unique<StepComparison>(
       run_.parts, options_, [this](const std::string& path) { return current_text(path); },
       run_.inputs.values, std::move(versions));
@@ -187,6 +191,24 @@ Task<void> EditCheck::compare() {
                           records::kEditWarning.find(state).value_or("").empty();
   session_.journal.append(
       records::kEditsCompared.event(is_settled ? version_if_edited() + unreached_note_ : ""));
+}
+
+void EditCheck::update_options() {
+  record_present_options(session_, [this](const std::string& path) { return current_text(path); });
+}
+
+/// The options of a nested step are part of the function around it.
+void EditCheck::ignore_edited_options(RunVersions& versions) {
+  std::set<std::pair<std::string, std::string>> sources;
+  for (const RunVersions::SessionEnd& session : versions.sessions) {
+    sources.insert(session.sources.begin(), session.sources.end());
+  }
+  for (const auto& [path, hash] : sources) {
+    const std::optional<std::string>& text = current_text(path);
+    if (text && differ_only_in_options(*text, versions.texts.at(hash))) {
+      versions.texts.at(hash) = *text;
+    }
+  }
 }
 
 void EditCheck::print_notes(const ComparedSteps& compared) {
@@ -290,26 +312,23 @@ Sentence EditCheck::summary() {
   if (paths.empty()) {
     return {};
   }
-  const EditRepair repair = comparison_->repair(std::move(paths));
-  const bool has_later_steps = repair.complete != repair.reruns;
+  const CorrectionPlan plan =
+      correction_plan(with_outdated_steps(state, comparison_->with_result_users(std::move(paths))));
   CommandLine command{"resume", run_.parts.run_id};
   if (session_.dry_run != nullptr) {  // it has recorded none of its options
     const Invocation typed =
         typed_invocation(options_, run_.opened.file.header.value_or(Header()).parameters);
     command = repeated_command(typed.without("--dry-run"));
   }
-  for (const CommandLine::Option& option : repair.complete) {
+  for (const CommandLine::Option& option : plan_options(plan)) {
     if (std::ranges::count(command.options, option) == 0) {
       command.options.push_back(option);
     }
   }
   return format_sentence(
-      "{}. {}{} To apply the change: {}", changes_text(changes),
+      "{}. {} To apply the change{}: {}", changes_text(changes),
       session_.dry_run == nullptr ? "That work is kept." : "This plan keeps that work.",
-      has_later_steps ? " The following command also repeats the later steps; remove those that "
-                        "must not run twice."
-                      : "",
-      command_with_repeats(state, command));
+      next_question(plan) ? ", " + plan_meaning(plan) : "", command_with_repeats(state, command));
 }
 
 /// Returns whether there is a warning.

@@ -31,6 +31,8 @@ class EditCheck {
   void add_loaded(const std::string& path, const std::string& text);
   /// Records the outdated steps for input_changes(). Call it before a resume's first action.
   Task<void> compare();
+  /// See record_present_options(). compare() includes it.
+  void update_options();
   /// See record_result_users(). Call it after the files were compared.
   void find_result_users();
   /// Returns the findings and the command that repairs them; an empty string if there are none.
@@ -48,6 +50,7 @@ class EditCheck {
   const std::optional<std::string>& current_text(const std::string& path);
   std::string version_if_edited();
   Task<RunVersions> read_versions();
+  void ignore_edited_options(RunVersions& versions);
   void print_notes(const ComparedSteps& compared);
   bool record(const ComparedSteps& compared);
   bool record_warning(const std::string& text);

@@ -4,10 +4,6 @@
 #include <string_view>
 #include <utility>
 
-#include "engine/advice/gate_evidence.h"
-#include "engine/advice/input_answers.h"
-#include "engine/advice/outdated_work.h"
-#include "engine/advice/repeating_commands.h"
 #include "engine/base/path.h"
 #include "engine/journal/fold.h"
 #include "engine/journal/records/edited_values.h"
@@ -15,7 +11,8 @@
 
 namespace runbook {
 
-RunState with_outdated_steps(const RunState& state, const std::set<std::string>& paths) {
+RunState with_outdated_steps(const RunState& state, const std::set<std::string>& paths,
+                             const std::string& name) {
   RunState outdated = state;
   const std::set<std::string_view> selected(paths.begin(), paths.end());
   for (const StepState& step : state.steps) {
@@ -23,14 +20,14 @@ RunState with_outdated_steps(const RunState& state, const std::set<std::string>&
       Event event;
       event.sequence = outdated.last + 1;
       event.step = step.path;
-      event.payload = records::kEditedValues.event({.found = event.sequence, .names = {""}});
+      event.payload = records::kEditedValues.event({.found = event.sequence, .names = {name}});
       apply(outdated, std::move(event));
     }
   }
   return outdated;
 }
 
-EditRepair StepComparison::repair(std::set<std::string> paths) {
+std::set<std::string> StepComparison::with_result_users(std::set<std::string> paths) {
   for (EvaluatedRecipe& recipe : current_recipes()) {
     if (std::ranges::none_of(recipe.wanted,
                              [&](const std::string& path) { return paths.contains(path); })) {
@@ -47,26 +44,7 @@ EditRepair StepComparison::repair(std::set<std::string> paths) {
     };
     evaluate_recipe(context_, recipe);
   }
-  const std::set<std::string> users = paths;
-  const RunState outdated = with_outdated_steps(state_, paths);
-  const auto rerun_paths = [&] {
-    CommandLine::Options options = options_to_rerun(outdated, {paths.begin(), paths.end()});
-    std::erase_if(options, [](const auto& option) { return option.flag != "--rerun"; });
-    return options;
-  };
-  const auto reads = reads_for_gates(state_, restarted_steps(state_, rerun_paths()));
-  paths.insert(reads.begin(), reads.end());
-  CommandLine::Options reruns = rerun_paths();
-  const OutdatedSteps work(outdated);
-  if (work.has_consumers()) {  // otherwise they are the finished items of a corrected list
-    const std::set<std::string_view> repeated(paths.begin(), paths.end());
-    for (const StepState* step : work.later()) {
-      if (!is_under_any(step->path, repeated)) {
-        paths.insert(step->path);
-      }
-    }
-  }
-  return {std::move(reruns), correction_list(outdated), users, rerun_paths()};
+  return paths;
 }
 
 }  // namespace runbook

@@ -212,7 +212,7 @@ class EvaluationPass {
     return 1;
   }
 
-  // reach(path, item, renamed_from, function?, is_call?, question?)
+  // reach(path, item, renamed_from, function?, is_call?, question?, options?)
   int reach(lua_State* L) {
     const bool has_body = recipe_.listing != EvaluatedRecipe::Listing::none && lua_isfunction(L, 4);
     result_.requests.push_back(
@@ -223,7 +223,9 @@ class EvaluationPass {
          .body = has_body ? state_.sources().of(L, 4).hash : 0,
          .is_call = lua_toboolean(L, 5) != 0,
          .has_function = lua_isfunction(L, 4),
-         .question = lua_istable(L, 6) ? lua::to_json(L, 6, "the question") : Json()});
+         .question = lua_istable(L, 6) ? lua::to_json(L, 6, "the question") : Json(),
+         .options = lua_istable(L, 7) ? lua::to_json(L, 7, "the options").get<ChangeOptions>()
+                                      : ChangeOptions()});
     return 0;
   }
 

@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/journal/records/change_options.h"
 #include "engine/recipe/header_reader.h"
 #include "engine/resume/code/run_versions.h"
 #include "engine/resume/code/value_graph.h"
@@ -57,6 +58,7 @@ struct Evaluation {
     bool is_call = false;
     bool has_function = false;
     Json question = Json::value_t::null;  ///< as in ExpectedRequest
+    ChangeOptions options{};
   };
   std::vector<Request> requests;  ///< in the order of the recipe
   std::vector<Setup> setups;

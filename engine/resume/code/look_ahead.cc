@@ -56,7 +56,8 @@ void add_requests(EvaluationContext& context, const EvaluatedRecipe& recipe, boo
                         .is_in_item = is_in_item || !request.item.empty(),
                         .has_literal_name = literal_names.contains(last_segment(request.path)),
                         .is_unloaded_call = request.is_call && !child,
-                        .question = request.question});
+                        .question = request.question,
+                        .options = request.options});
     if (child && !recipe.source(child->file)) {  // the file has been renamed
       requests.back().is_unloaded_call = true;
     } else if (child) {

@@ -24,7 +24,7 @@ void record_result_users(PreparedRun& run, const RunOptions& options) {
     outdated.insert(step->path);
   }
   const std::set<std::string> users =
-      StepComparison(run.parts, options, {}, run.inputs.values, {}).repair(outdated).steps;
+      StepComparison(run.parts, options, {}, run.inputs.values, {}).with_result_users(outdated);
   std::set<std::string> paths;
   for (const StepState* step : work.later()) {
     const auto acts = [&](const StepState& inner) {

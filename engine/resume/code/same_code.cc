@@ -12,6 +12,7 @@
 #include "engine/base/numbers/hash.h"
 #include "engine/journal/records/input_changes.h"
 #include "engine/lua/lexer.h"
+#include "engine/resume/code/present_options.h"
 
 namespace runbook {
 namespace {
@@ -54,7 +55,8 @@ void ignore_reformatted_steps(Session& session, const RunVersions& versions) {
   const auto is_same = [&](std::int64_t left, std::int64_t right) {
     const auto [entry, is_new] = known.try_emplace({left, right}, false);
     if (is_new && functions.contains(left) && functions.contains(right)) {
-      entry->second = has_same_bytecode(functions[left], functions[right]);
+      entry->second = has_same_bytecode(functions[left], functions[right]) ||
+                      differ_only_in_options(functions[left], functions[right]);
     }
     return entry->second;
   };

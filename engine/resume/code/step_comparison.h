@@ -8,8 +8,6 @@
 #include <string>
 #include <vector>
 
-#include "engine/advice/correction_list.h"
-#include "engine/base/advice.h"
 #include "engine/journal/records/edited_values.h"
 #include "engine/resume/code/evaluation.h"
 #include "engine/session/run_options.h"
@@ -31,15 +29,10 @@ struct ComparedSteps {
   std::string problem;
 };
 
-struct EditRepair {
-  CommandLine::Options reruns;
-  CorrectionList list;
-  std::set<std::string> steps;    ///< the given ones, and those that use their results
-  CommandLine::Options complete;  ///< also repeats the later steps that may depend on the change
-};
-
 /// Returns a copy in which these steps have used an edited value, as input for engine/advice.
-RunState with_outdated_steps(const RunState& state, const std::set<std::string>& paths);
+/// `name` is as in EditedValues.
+RunState with_outdated_steps(const RunState& state, const std::set<std::string>& paths,
+                             const std::string& name = {});
 
 class StepComparison {
  public:
@@ -55,9 +48,8 @@ class StepComparison {
   bool record_doubts();
   /// Compares only the effect of the parameters. The findings include calls of other recipes.
   ComparedSteps compare_with_parameters(const Json& earlier);
-  /// Returns --rerun for these paths, for the steps that use their results, and for later gates
-  /// with their reads.
-  EditRepair repair(std::set<std::string> paths);
+  /// Adds the steps that use the results of these.
+  std::set<std::string> with_result_users(std::set<std::string> paths);
 
  private:
   std::vector<EvaluatedRecipe> current_recipes() const;

@@ -14,11 +14,11 @@
 #include <variant>
 #include <vector>
 
+#include "engine/advice/correction_plan.h"
 #include "engine/advice/decision.h"
-#include "engine/advice/input_answers.h"
 #include "engine/advice/invocation.h"
 #include "engine/advice/kept_steps.h"
-#include "engine/advice/repeated_steps.h"
+#include "engine/advice/plan_answers.h"
 #include "engine/advice/repeating_commands.h"
 #include "engine/advice/repetition_risks.h"
 #include "engine/advice/suggested_commands.h"
@@ -26,7 +26,6 @@
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/next_session.h"
-#include "engine/journal/permitted_commands.h"
 #include "engine/journal/records/input_records.h"
 #include "engine/journal/records/replay_warning.h"
 #include "engine/journal/rewind.h"
@@ -48,8 +47,8 @@ void set_question(Error& error, Decision decision) {
     if (answer.key) {
       error.detail["answers"].push_back(
           {{"label", key_label(*answer.key)}, {"meaning", answer.meaning}});
-      decision.is_choice = !has_recommendation;
     }
+    decision.is_choice |= (answer.key || next_question(answer.plan)) && !has_recommendation;
   }
   if (has_recommendation) {
     error.detail["recommended"] = true;
@@ -85,59 +84,23 @@ void complete_start_over(const RunState& state, bool can_ask, Answer& answer) {
   start = confirmed(start, can_ask);
 }
 
-/// Adds the numbered steps, and for each of them the --rerun that includes the later gates.
-void add_parameter_selection(const RunState& state, const std::set<std::string>& users,
-                             Json& detail) {
-  constexpr std::size_t kRows = 21;
-  constexpr std::size_t kMostEntries = 60;  // which fill those rows
-  const RunState outdated = with_outdated_steps(state, users);
-  const CorrectionList list = correction_list(outdated);
-  if (list.entries.size() < 2 || list.entries.size() > kMostEntries) {
-    return;
+/// Returns the plan for the users of the old values, and for the other corrections.
+Answer plan_for_users(const RunState& state, const OtherCorrections& others,
+                      const InputHistory::Steps& users, const std::vector<std::string>& names,
+                      const Invocation& invocation) {
+  std::set<std::string> paths;
+  for (const StepState* step : users) {
+    paths.insert(step->path);
   }
-  detail["selection"]["lines"] = list.lines(state, kRows);
-  for (const CorrectionList::Entry& entry : list.entries) {
-    Json steps = Json::array();
-    for (const CommandLine::Option& option : options_to_rerun(outdated, entry.members)) {
-      if (option.flag == "--rerun") {
-        steps.push_back(option.step);
-      }
-    }
-    detail["selection"]["reruns"].push_back(std::move(steps));
+  Answer answer =
+      answer_for_changed_value(with_outdated_steps(others.state ? *others.state : state, paths,
+                                                   fmt::format("{}", fmt::join(names, ", "))),
+                               invocation);
+  if (!next_question(answer.plan)) {
+    answer.meaning.insert(0, "continues with the new value: ");
+    answer.key = PromptKey::proceed;
   }
-}
-
-/// The kept steps that have used the old value of a parameter, or may have.
-struct ParameterUse {
-  InputHistory::Steps used{}, unsure{}, all{};
-  std::optional<EditRepair> repair{};  ///< of `used`
-  OtherCorrections others{};
-};
-
-/// Returns the options that keep all finished work, whichever correction has outdated it.
-CommandLine::Options keeping_options(const OtherCorrections& others) {
-  return others.state ? options_to_keep_work(*others.state) : CommandLine::Options();
-}
-
-/// Returns the answer that continues with the new value, and repeats nothing.
-Answer keeping_answer(const Invocation& invocation, const OtherCorrections& others,
-                      bool has_old_value) {
-  const CommandLine command =
-      complete({"resume", invocation.run, keeping_options(others)}, invocation, CommandUse::repeat);
-  if (has_old_value) {
-    return {
-        "mixes both values: finished work keeps the old one, and only the remaining steps use the "
-        "new one",
-        command, PromptKey::reuse};
-  }
-  if (others.state) {
-    return {"keeps the finished work and its old results, and continues", command,
-            PromptKey::reuse};
-  }
-  return {.meaning = "continues with the new value",
-          .command = command,
-          .key = PromptKey::proceed,
-          .is_recommended = true};
+  return answer;
 }
 
 void add_other_findings(const OtherCorrections& others, Decision& advice) {
@@ -146,18 +109,13 @@ void add_other_findings(const OtherCorrections& others, Decision& advice) {
   }
 }
 
-/// Only a rewind reaches all the steps that could not be compared, such as a handled failure.
-void add_parameter_answers(Decision& decision, const RunState& state, const Invocation& invocation,
-                           const ParameterUse& use) {
-  const RunState& compared = use.others.state ? *use.others.state : state;
-  if (!use.unsure.empty() && is_permitted(state, RunCommand::rewind)) {
-    add_applying_answers(decision, state, compared, invocation, rewind_target(compared, use.all));
-  } else if (use.repair) {
-    add_applying_answers(decision, state, with_outdated_steps(compared, use.repair->steps),
-                         invocation);
-  } else if (use.others.state) {
-    add_applying_answers(decision, state, compared, invocation);
+bool has_kept_output_under(const RunState& state, const InputHistory& history,
+                           const std::string& path) {
+  std::vector<std::string> paths;
+  for (const StepState* step : state.steps.under(path)) {
+    paths.push_back(step->path);
   }
+  return has_kept_output(state, history, paths);
 }
 
 }  // namespace
@@ -173,39 +131,34 @@ void warn_of_work_with_old_value(PreparedRun& run, const RunOptions& options) {
     return;
   }
   const RunState& state = run.parts.journal.state();
-  const RunState outdated =
-      with_outdated_steps(state, {options.rerun.begin(), options.rerun.end()});
-  const CorrectionList list = correction_list(outdated);
   std::set<std::string_view> decided(options.rerun.begin(), options.rerun.end());
   decided.insert(options.reuse.begin(), options.reuse.end());
   const InputHistory history(state);
-  InputHistory::Steps kept;
-  for (const CorrectionList::Entry& entry : list.entries) {
-    for (const std::string& member : entry.members) {
-      std::vector<std::string> steps = entry.steps;
-      std::erase_if(steps, [&member](const std::string& path) { return !is_under(path, member); });
-      if (is_under_any(member, decided) || !has_kept_output(state, history, steps)) {
+  std::vector<std::string> kept;
+  for (const CorrectionEntry& entry :
+       correction_plan(with_outdated_steps(state, {options.rerun.begin(), options.rerun.end()}))) {
+    for (const std::string& path : entry.steps) {
+      if (is_under_any(path, decided) || !has_kept_output_under(state, history, path)) {
         continue;
       }
-      for (const std::string& path : steps) {
-        kept.push_back(state.find_step(path));
-      }
+      kept.push_back('"' + path + '"');
+      const CommandLine::Options flag{{"--rerun", path}};
       const CommandLine rerun{.command = "resume",
                               .run = options.run,
-                              .options = {{"--rerun", member}},
-                              .comment = entry.is_once ? "not idempotent" : ""};
+                              .options = flag,
+                              .comment = repeats_comment(state, flag)};
       const std::string text =
           fmt::format("not repeated, so it may have the old value of {}. To repeat it: {}",
                       fmt::join(names, ", "), line_text(rerun));
       record_replay_warning(run.parts.journal,
-                            {.step = member, .kind = "changed_parameter", .call = {}, .text = text},
+                            {.step = path, .kind = "changed_parameter", .call = {}, .text = text},
                             0);
     }
   }
   if (!kept.empty()) {
     run.parts.session.show(Notice::warning(
         "changed_parameter",
-        "the work of " + listed_steps(kept) + " is kept, and may have the old value"));
+        fmt::format("the work of {} is kept, and may have the old value", fmt::join(kept, ", "))));
   }
 }
 
@@ -243,29 +196,19 @@ void explain_changed_parameters(PreparedRun& run, const RunOptions& options, Err
         fmt::format("May have used the old value: {}.", listed_steps(unsure)));
   }
   error.detail["head"] = state.last;
-  ParameterUse use{.used = used, .unsure = unsure, .others = find_other_corrections(run, allowed)};
-  const bool has_old_value = !advice.findings.empty();
-  if (!has_old_value) {
+  const OtherCorrections others = find_other_corrections(run, allowed);
+  if (advice.findings.empty()) {
     advice.findings = {"No kept step has used the old value."};
   }
-  add_other_findings(use.others, advice);
-  advice.answers.insert(advice.answers.begin(),
-                        keeping_answer(invocation, use.others, has_old_value));
-  if (!used.empty()) {
-    use.repair = comparison.repair(users);
-  }
+  add_other_findings(others, advice);
   users.insert(compared.unreached.begin(), compared.unreached.end());
-  users.insert(use.others.steps.begin(), use.others.steps.end());
-  use.all = kept_steps_in(state, options, users);
-  if (invocation.can_ask) {
-    add_parameter_selection(state, users, error.detail);
+  Answer answer =
+      plan_for_users(state, others, kept_steps_in(state, options, users), names, invocation);
+  if (answer.plan.empty()) {
+    answer.meaning = "continues with the new value";
   }
-  if (use.repair) {
-    for (const std::string& note : use.repair->list.notes) {
-      advice.findings.push_back(note);
-    }
-  }
-  add_parameter_answers(advice, state, invocation, use);
+  answer.is_recommended = !next_question(answer.plan);
+  advice.answers.insert(advice.answers.begin(), std::move(answer));
   set_question(error, std::move(advice));
 }
 
@@ -316,15 +259,15 @@ void explain_changed_secrets(const PreparedRun& run, const RunOptions& options, 
   if (offers_repetition) {
     const OtherCorrections others = find_other_corrections(run, allowed);
     add_other_findings(others, advice);
-    accept.meaning = "if it was only rotated, keep the finished work";
-    std::ranges::copy(keeping_options(others), std::back_inserter(accept.command.value().options));
-    if (options.rerun.empty() && options.from.empty()) {  // the answer with --rerun STEP
-      advice.answers.erase(std::next(advice.answers.begin()));
-    }
     Invocation invocation = invocation_of(allowed, options.run);
     invocation.can_ask = session.settings.has_terminal;
-    const RunState outdated = with_outdated_steps(others.state ? *others.state : state, paths);
-    add_applying_answers(advice, state, outdated, invocation);
+    accept = plan_for_users(state, others, kept_steps_in(state, options, paths),
+                            error.detail.at("secrets").get<std::vector<std::string>>(), invocation);
+    accept.meaning += next_question(accept.plan) ? ", as after a rotation" : "";
+    std::erase_if(advice.answers, [](const Answer& answer) {
+      return answer.command &&
+             std::ranges::count(answer.command->options, CommandLine::Option{"--rerun STEP"}) > 0;
+    });
   }
   set_question(error, std::move(advice));
 }

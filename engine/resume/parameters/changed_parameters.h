@@ -8,15 +8,14 @@ namespace runbook {
 
 /// Adds the finished steps that used the old values, and the commands that continue with the new
 /// ones, to an Error(parameters_changed) of resumed_inputs(). For a prompt, the detail gains the
-/// `answers`, their options `rerun`, `from` and `selection`, and `head`: the last event. Records
-/// nothing.
+/// `answers`, and `head`: the last event. Records nothing.
 void explain_changed_parameters(PreparedRun& run, const RunOptions& options, Error& error);
 /// If --rerun applies a corrected parameter, gives a lasting warning for each later step that is
 /// kept. Call it before the reruns are recorded.
 void warn_of_work_with_old_value(PreparedRun& run, const RunOptions& options);
 
-/// Returns the answer that needs no question: -p has named the changed parameters, and no kept step
-/// has used them. Otherwise returns null.
+/// Returns the answer that needs no question: -p has named the changed parameters, and their plan
+/// has no undecided step. Otherwise returns null.
 const Answer* implied_answer(const Error& error, const RunOptions& options);
 
 /// Adds the steps that are known to have received the old values to an Error(secret_changed) of

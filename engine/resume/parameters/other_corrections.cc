@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/advice/correction_plan.h"
 #include "engine/advice/outdated_work.h"
 #include "engine/base/error.h"
 #include "engine/base/log.h"
@@ -69,9 +70,10 @@ RunState state_after_comparison(Clock& clock, Store& real_store, const ModuleLis
   copy.parts.session.settings.has_terminal = has_terminal;
   DirectoryChange change(context, options, copy, nullptr);
   admit(change.check_commit(), reporter);
-  Header& header = copy.opened.file.header.value();
-  allow_changes(header, state, options);
-  copy.inputs = resumed_inputs(header, options, state, copy.parts.vault);
+  if (std::optional<Header>& header = copy.opened.file.header) {
+    allow_changes(*header, state, options);
+    copy.inputs = resumed_inputs(*header, options, state, copy.parts.vault);
+  }
   if (options.call_answers == nullptr) {
     // Only the real store has the keys for a cluster job's files.
     copy.parts.session.inputs.set_earlier_checkout(find_earlier_checkout(
@@ -164,6 +166,13 @@ OutdatedOutputs find_outdated_outputs(Clock& clock, Store& store, const ModuleLi
   }
   found.cause = changes_text(causes);
   return found;
+}
+
+bool may_repeat_with_present_options(Clock& clock, Store& store, const ModuleList& modules,
+                                     RunOptions options) {
+  options.accept_changes = true;  // the new run may have any commit
+  return may_repeat_whole_run(state_after_comparison(
+      clock, store, modules, Journal::Writer::on_loop, std::move(options), false));
 }
 
 OtherCorrections find_other_corrections(const PreparedRun& run, const RunOptions& allowed) {

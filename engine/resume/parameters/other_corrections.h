@@ -33,4 +33,9 @@ struct OutdatedOutputs {
 OutdatedOutputs find_outdated_outputs(Clock& clock, Store& store, const ModuleList& modules,
                                       const RunState& run, RunOptions options);
 
+/// Returns may_repeat_whole_run() with the options of the present recipe. `options` are as above.
+/// Throws Error if the run cannot be compared with that recipe.
+bool may_repeat_with_present_options(Clock& clock, Store& store, const ModuleList& modules,
+                                     RunOptions options);
+
 }  // namespace runbook

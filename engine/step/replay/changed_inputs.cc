@@ -290,7 +290,8 @@ void check_inputs_of_kept_call(Session& session, const Attempt& attempt, const C
   }
   const RunState& state = session.state();
   const Sequence accepted = records::kCallInputsAccepted.find(state, attempt.path).value_or(0);
-  const StepUsage used = session.inputs.files_of_kept_call(*state.find_step(attempt.path), call);
+  StepUsage used = session.inputs.files_of_kept_call(*state.find_step(attempt.path), call);
+  used.accepts_untracked = attempt.on_replay == OnReplay::reuse;  // as the present recipe has it
   const Sequence since = std::max(call.begun, accepted);
   std::vector<std::string> facts;
   if (!used.inputs.empty() || !used.reads.empty()) {

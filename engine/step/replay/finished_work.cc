@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -22,6 +23,27 @@ bool resolve_finding(Session& session, const OutdatedWork& finding) {
                  conflict.text);
   finding.accept();
   return true;
+}
+
+/// An answer about finished work answers nothing in a new attempt.
+void expire_answers(Session& session) {
+  SessionSettings& settings = session.settings;
+  std::set<std::string> expired;
+  bool has_question = false;
+  for (const ReplayConflict& question : settings.open_questions) {
+    if (question.row().is_about_finished_work) {
+      expired.insert(question.step);
+      has_question = true;
+    }
+  }
+  for (const StepState& step : session.state().steps) {
+    const bool is_unfinished = !has_result(step.state) && step.state != State::pending;
+    if (const std::string* flag =
+            has_question && is_unfinished ? reuse_flag_for(settings, step.path) : nullptr) {
+      expired.insert(*flag);
+    }
+  }
+  std::erase_if(settings.reuse, [&](const std::string& name) { return expired.contains(name); });
 }
 
 }  // namespace
@@ -63,11 +85,7 @@ void resolve_outdated_work(Session& session, std::vector<OutdatedWork> findings)
       questions[position->second].headline.clear();
     }
   }
-  for (const ReplayConflict& answered : session.settings.open_questions) {
-    if (answered.row().is_about_finished_work) {  // it answers nothing in a new attempt
-      std::erase(session.settings.reuse, answered.step);
-    }
-  }
+  expire_answers(session);
   for (const std::string& name : std::exchange(session.used_reuse, {})) {
     std::erase(session.settings.reuse, name);
   }

@@ -155,7 +155,8 @@ void Card::next(const Decision& decision, bool prints_all) {
   if (decision.answers.empty() && decision.text.empty()) {
     return;
   }
-  begin_answers(decision.is_choice ? "Next: choose one." : "Next:");
+  const bool has_plan = !decision.answers.empty() && !decision.answers.front().plan.empty();
+  begin_answers(decision.is_choice && !has_plan ? "Next: choose one." : "Next:");
   if (!decision.text.empty()) {  // not wrapped, because it may contain commands
     for (const std::string& line : wrapped(plain_text(sentence_text(decision.text)), 0)) {
       text_ += "  " + line + "\n";
@@ -215,7 +216,7 @@ std::string next_command_lines(std::string_view command) {
 std::string next_lines(const Decision& decision, const RunState& state,
                        const StateOption& state_option) {
   Decision shown = with_typed_steps(decision, state);
-  if (shown.answers.size() == 1) {
+  if (shown.answers.size() == 1 && shown.answers.front().plan.empty()) {
     shown.answers.front().meaning.clear();
     shown.is_choice = false;
   }

@@ -7,10 +7,10 @@
 #include <iterator>
 #include <span>
 
-#include "engine/advice/conflict_answers.h"
+#include "engine/advice/correction_plan.h"
 #include "engine/advice/gate_evidence.h"
-#include "engine/advice/input_answers.h"
 #include "engine/advice/invocation.h"
+#include "engine/advice/plan_answers.h"
 #include "engine/advice/run_warnings.h"
 #include "engine/base/advice_text.h"
 #include "engine/base/duration.h"
@@ -171,9 +171,17 @@ void add_suspended_waits(Card& card, const CardFacts& facts) {
   }
 }
 
-void add_findings(Card& card, const Decision& decision) {
+/// A prompt shows the entries of a plan one by one, so it omits them here.
+void add_findings(Card& card, const Decision& decision, bool has_plan = true) {
+  constexpr std::size_t kShownEntries = 6;
   for (const std::string& finding : decision.findings) {
     card.line(plain_text(finding));
+  }
+  for (const Answer& answer : decision.answers) {
+    for (const std::string& line :
+         plan_lines(has_plan ? answer.plan : CorrectionPlan(), kShownEntries)) {
+      card.line(plain_text(line));
+    }
   }
   for (const std::string& note : decision.notes) {
     card.block("note", plain_text(note));
@@ -188,12 +196,8 @@ void add_rollback_notes(Card& card, const CardFacts& facts) {
 
 std::string correction_card(const CardFacts& facts, const std::vector<ReplayConflict>& conflicts,
                             const Decision& decision, const Style& style) {
-  std::string title;
-  for (const ReplayConflict& conflict : conflicts) {
-    title += (title.empty() ? "" : "; ") + conflict.shown_text();
-  }
   Card card(style, facts.state_option);
-  card.head(facts.error.code, Color::wait, correction_heading(title));
+  card.head(facts.error.code, Color::wait, correction_heading(conflicts));
   if (!conflicts.front().details.empty()) {
     card.line(conflicts.front().details);
   }
@@ -210,12 +214,12 @@ Decision decision_in_error(const Error& error) {
   return decision != nullptr ? *decision : Decision{.text = hint_sentence(error)};
 }
 
-void add_rejection(Card& card, const Error& error, const Decision& decision) {
+void add_rejection(Card& card, const Error& error, const Decision& decision, bool has_plan) {
   card.head(error.code, Color::wait, error.message);
   if (const std::string site = site_of(error.detail, nullptr); !site.empty()) {
     card.exact("at", site);
   }
-  add_findings(card, decision);
+  add_findings(card, decision, has_plan);
 }
 
 }  // namespace
@@ -299,7 +303,7 @@ std::string conflict_card(const CardFacts& facts, const std::vector<ReplayConfli
   DecisionFacts known = decision_facts(facts);
   known.conflicts = conflicts;
   const Decision decision = decision_of(facts.state, known);
-  if (asks_about_corrections(facts.state, conflicts)) {
+  if (asks_about_corrections(conflicts)) {
     return correction_card(facts, conflicts, decision, style);
   }
   Card card(style, facts.state_option);
@@ -337,19 +341,17 @@ std::string conflict_card(const CardFacts& facts, const std::vector<ReplayConfli
 }
 
 std::string correction_section(const RunState& state) {
+  const std::vector<ReplayConflict> conflicts = unanswered_conflicts(state);
+  if (!asks_about_corrections(conflicts)) {
+    return {};
+  }
   std::string text;
-  for (const ReplayConflict& conflict : unanswered_conflicts(state)) {
-    text += asks_about_correction(state, conflict) ? "  " + conflict.text + "\n" : "";
+  for (const ReplayConflict& conflict : conflicts) {
+    text += "  " + conflict.text + "\n";
   }
-  if (text.empty()) {
-    return text;
-  }
-  const CorrectionList list = correction_list(state);
-  for (const std::string& line : list.lines(state, 2 * list.entries.size() + 1)) {
+  const CorrectionPlan plan = correction_plan(state, conflicts);
+  for (const std::string& line : plan_lines(plan, plan.size())) {
     text += "  " + line + "\n";
-  }
-  for (const std::string& note : list.all_notes()) {
-    text += "  " + note + "\n";
   }
   return "\nChanges\n" + text;
 }
@@ -362,7 +364,7 @@ bool is_stop_error(const Error& error) {
 std::string stop_findings(const Error& error, const Style& style, const std::string& heading) {
   const StateOption none;
   Card card(style, none);
-  add_rejection(card, error, decision_in_error(error));
+  add_rejection(card, error, decision_in_error(error), false);
   card.begin_answers(heading);
   return card.take();
 }
@@ -378,7 +380,7 @@ std::string rejection_card(const Error& error, const Style& style, const StateOp
   }
   Card card(style, state_option);
   if (has_findings) {
-    add_rejection(card, error, decision);
+    add_rejection(card, error, decision, true);
   }
   card.next(decision, true);
   return card.take();

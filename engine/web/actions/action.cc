@@ -6,8 +6,9 @@
 #include <string_view>
 #include <utility>
 
+#include "engine/advice/correction_plan.h"
 #include "engine/advice/decision.h"
-#include "engine/advice/input_answers.h"
+#include "engine/advice/plan_answers.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/base/text/utf8.h"
 #include "engine/journal/records/session_context.h"
@@ -212,22 +213,6 @@ class RunActionReader {
   }
 
   CommandLine::Options chosen_options(const ReplayConflict& conflict, const std::string& field) {
-    std::vector<std::string> selected;
-    const CorrectionList list = correction_list(run_.state);
-    for (std::size_t i = 0; i < list.entries.size(); ++i) {
-      if (form_.has(field + "." + std::to_string(i + 1))) {
-        const std::vector<std::string>& members = list.entries[i].members;
-        selected.insert(selected.end(), members.begin(), members.end());
-      }
-    }
-    if (selected.empty() == (form_.text(field) == "select")) {
-      action_.problems[field] =
-          "Choose Select and at least one step, or another answer and no step.";
-      return {};
-    }
-    if (!selected.empty()) {
-      return options_to_rerun(run_.state, selected);
-    }
     if (!form_.has(field)) {
       return {};
     }
@@ -240,9 +225,44 @@ class RunActionReader {
     reject(400, "the conflict has no such answer");
   }
 
+  /// Returns --rerun or --reuse; an empty string if the form has neither.
+  std::string chosen_flag(std::size_t position) {
+    const std::string& flag = form_.text(plan_field(position));
+    if (flag == "--rerun" || flag == "--reuse") {
+      return flag;
+    }
+    action_.problems[plan_field(position)] = "Choose Rerun or Reuse.";
+    return {};
+  }
+
+  /// A form without any answer resumes, so that the session reads the recipe's present options.
+  void add_plan_answers(CorrectionPlan plan) {
+    bool has_answer = false;
+    for (std::size_t i = 0; i < plan.size(); ++i) {
+      has_answer = has_answer || form_.has(plan_field(i));
+    }
+    while (const auto position = has_answer ? next_question(plan) : std::nullopt) {
+      const std::string flag = chosen_flag(*position);
+      if (flag.empty()) {
+        return;
+      }
+      answer_question(
+          plan, *position,
+          flag == "--rerun" ? CorrectionEntry::Verdict::rerun : CorrectionEntry::Verdict::reuse);
+    }
+    for (const CommandLine::Option& option : plan_options(has_answer ? plan : CorrectionPlan())) {
+      command().add_option(option.flag, option.step, run_.text.line(option.step));
+    }
+  }
+
   void add_conflict_answers() {
+    std::vector<ReplayConflict> conflicts = unanswered_conflicts(run_.state);
+    if (asks_about_corrections(conflicts)) {
+      add_plan_answers(correction_plan(run_.state, conflicts));
+    }
+    std::erase_if(conflicts, asks_about_correction);
     bool rewinds = false;
-    for (const ReplayConflict& conflict : unanswered_conflicts(run_.state)) {
+    for (const ReplayConflict& conflict : conflicts) {
       const std::string field =
           "c." + std::to_string(run_.state.find_step(conflict.step)->index + 1);
       for (const CommandLine::Option& option : chosen_options(conflict, field)) {
@@ -268,10 +288,13 @@ class RunActionReader {
       action_.problems["renamed"] = "Enter both names, separated by =.";
       return;
     }
-    for (const auto& [name, printed] : *chosen->options) {
+    for (std::size_t i = 0; i < chosen->options->size(); ++i) {
+      const auto& [flag, printed] = (*chosen->options)[i];
+      const std::string name = flag == kAnswerPlaceholder ? chosen_flag(i) : flag;
       const std::string& value =
           name == "--same" && printed == kRenamePlaceholder ? typed : printed;
-      if (command().contains(name, value) || (name == "--yes" && command().is_plan)) {
+      if (name.empty() || command().contains(name, value) ||
+          (name == "--yes" && command().is_plan)) {
         continue;
       }
       if (value.empty()) {

@@ -2,6 +2,7 @@
 // A Decision as the resume form offers it. The form submits only the ID of an answer, and the
 // server looks up its options.
 
+#include <cstddef>
 #include <optional>
 #include <string>
 #include <utility>
@@ -13,6 +14,11 @@
 #include "engine/view/run_page.h"
 
 namespace runbook::web {
+
+/// Returns the name of the field that decides an entry of a plan, or a placeholder of a command.
+inline std::string plan_field(std::size_t position) {
+  return "verdict." + std::to_string(position + 1);
+}
 
 inline constexpr const char* kRenamePlaceholder = "NEW=OLD";
 

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "engine/advice/conflict_answers.h"
+#include "engine/advice/correction_plan.h"
 #include "engine/advice/decision.h"
-#include "engine/advice/input_answers.h"
+#include "engine/advice/plan_answers.h"
 #include "engine/web/pages/form_fields.h"
 
 namespace runbook::web {
@@ -16,42 +16,48 @@ namespace {
 
 /// Returns "Reuse" for --reuse.
 std::string conflict_answer_label(const Answer& answer) {
-  if (answer.key == PromptKey::from) {
-    return "Apply the change";
-  }
-  if (answer.key == PromptKey::begin) {
-    return "Start over";
-  }
   const std::string_view id = answer_id(answer);
   std::string label(id.substr(id.find_first_not_of('-')));
   label.front() = static_cast<char>(std::toupper(label.front()));
   return label;
 }
 
-/// Returns the answer `select`, with a checkbox for each step, and the notes about all answers.
-Html selection_fields(const RunView& run, const std::string& name) {
-  constexpr std::size_t kMostCheckboxes = 100;
-  const CorrectionList list = correction_list(run.state);
-  Html fields;
-  if (list.entries.size() > 1 && list.entries.size() <= kMostCheckboxes) {
-    Html boxes;
-    for (std::size_t i = 0; i < list.entries.size(); ++i) {
-      boxes += checkbox_field(name + "." + std::to_string(i + 1),
-                              run.text.line(list.entries[i].text(run.state)));
+Html verdict_choices(const std::string& name) {
+  return html(
+      R"(<label class="choice"><input type="radio" name="{}" value="--rerun"><span><b>Rerun</b> runs it again, with all its side effects.</span></label><label class="choice"><input type="radio" name="{}" value="--reuse"><span><b>Reuse</b> keeps its old work.</span></label><div class="problem"></div>)",
+      {name, name});
+}
+
+/// Returns a group of two choices for each undecided entry.
+Html plan_fields(const RunView& run, const std::vector<ReplayConflict>& conflicts) {
+  const CorrectionPlan plan = correction_plan(run.state, conflicts);
+  Html fields = html("<p>{}.</p>", {run.text.block(correction_heading(conflicts))});
+  std::string advice;
+  for (std::size_t i = 0; i < plan.size(); ++i) {
+    if (plan[i].verdict != CorrectionEntry::Verdict::undecided) {
+      continue;
     }
-    fields += html(
-        R"(<div class="field"><label class="choice"><input type="radio" name="{}" value="select"><span><b>Select</b> repeats these steps:</span></label><div class="selection">{}</div><div class="problem"></div></div>)",
-        {name, boxes});
+    Html lines;
+    for (const std::string& line : entry_lines(plan[i])) {
+      lines += html("<p>{}</p>", {run.text.block(line)});
+    }
+    fields += html(R"(<div class="field" role="radiogroup" aria-label="{}">{}{}</div>)",
+                   {run.text.line(plan[i].title), lines,
+                    plan[i].same_as ? "" : verdict_choices(plan_field(i))});
+    advice = advice.empty() ? option_advice(plan[i]) : advice;
   }
-  for (const std::string& note : list.all_notes()) {
-    fields += html("<p>{}</p>", {run.text.line(note)});
-  }
-  return fields;
+  return html("<fieldset><legend>Outdated work</legend>{}{}{}</fieldset>",
+              {fields, html_if("<p>The resume {}.</p>", run.text.block(decided_text(plan))),
+               html_if(R"(<p class="muted">{}</p>)", advice)});
 }
 
 }  // namespace
 
 Html conflict_buttons(const RunView& run, const StepState& step, const ReplayConflict& conflict) {
+  if (asks_about_correction(conflict)) {
+    return html(R"(<button type="button" data-form="{}">Decide…</button>)",
+                {page_link({}, {{"run", run.id}, {"action", "resume"}})});
+  }
   Html buttons;
   for (const Answer& answer : decision_of(run.state, run.id, conflict).answers) {
     if (!answer.key) {
@@ -70,6 +76,10 @@ Html conflict_buttons(const RunView& run, const StepState& step, const ReplayCon
 Html conflict_fields(const Site& site, Store& store, const RunView& run, const Fields& query) {
   std::vector<ReplayConflict> conflicts = unanswered_conflicts(run.state);
   load_conflict_details(conflicts, site.project.state / "runs" / run.id, store.shared());
+  if (asks_about_corrections(conflicts)) {
+    return plan_fields(run, conflicts);
+  }
+  std::erase_if(conflicts, asks_about_correction);  // the next session asks about them
   Html fields;
   for (const ReplayConflict& conflict : conflicts) {
     const std::string name = "c." + std::to_string(run.state.find_step(conflict.step)->index + 1);
@@ -93,10 +103,8 @@ Html conflict_fields(const Site& site, Store& store, const RunView& run, const F
                    {run.step_name(conflict.step), run.text.block(conflict.shown_text()),
                     html_if("<pre>{}</pre>", run.text.block(conflict.details)),
                     html_if("<p>{}</p>", decision.is_choice ? kMustChoose : ""), choices,
-                    asks_about_correction(run.state, conflict)
-                        ? selection_fields(run, name)
-                        : html(R"(<p class="muted">To fix the recipe, {}.</p>)",
-                               {std::string(conflict.row().prevention)}),
+                    html(R"(<p class="muted">To fix the recipe, {}.</p>)",
+                         {std::string(conflict.row().prevention)}),
                     commands});
   }
   return fields;
@@ -127,6 +135,12 @@ Html answer_fields(const Site& site, const RunView& run, const OfferedAnswers& o
                   {answer.id(), html_if("{}.", meaning), command})
             : html("<p>{}{}{}</p>",
                    {meaning, command.empty() ? "." : " (on the command line):", command});
+    for (std::size_t i = 0; answer.options && i < answer.options->size(); ++i) {
+      if (const auto& [flag, step] = (*answer.options)[i]; flag == kAnswerPlaceholder) {
+        fields += html(R"(<div class="field" role="radiogroup" aria-label="{}"><p>{}</p>{}</div>)",
+                       {run.text.line(step), run.text.line(step), verdict_choices(plan_field(i))});
+      }
+    }
     if (answer.needs_names()) {
       fields += text_field("renamed", kRenamePlaceholder,
                            "The new and the old path of the step, such as pay invoice=pay.");

@@ -8,8 +8,10 @@
 #include <variant>
 #include <vector>
 
+#include "engine/advice/correction_plan.h"
 #include "engine/advice/decision.h"
 #include "engine/advice/decision_commands.h"
+#include "engine/advice/plan_answers.h"
 #include "engine/advice/repeating_commands.h"
 #include "engine/journal/loops/tolerated_items.h"
 #include "engine/journal/next_action.h"
@@ -37,7 +39,17 @@ runbook::Action action_on_resume(const RunState& state, const StepState& step) {
 /// Returns the steps that an answer in the dialog would run again.
 std::set<std::string> steps_of_answers(const RunView& run) {
   std::set<std::string> steps;
-  for (const ReplayConflict& conflict : unanswered_conflicts(run.state)) {
+  std::vector<ReplayConflict> conflicts = unanswered_conflicts(run.state);
+  if (asks_about_corrections(conflicts)) {
+    CorrectionPlan plan = correction_plan(run.state, conflicts);
+    while (const auto position = next_question(plan)) {
+      answer_question(plan, *position, CorrectionEntry::Verdict::rerun);
+    }
+    const std::vector<std::string> restarted = restarted_steps(run.state, plan_options(plan));
+    return {restarted.begin(), restarted.end()};
+  }
+  std::erase_if(conflicts, asks_about_correction);
+  for (const ReplayConflict& conflict : conflicts) {
     for (const Answer& answer : decision_of(run.state, run.id, conflict).answers) {
       const std::vector<std::string> restarted =
           restarted_steps(run.state, answering_options(answer));
