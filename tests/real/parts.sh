@@ -197,7 +197,7 @@ resume_tests() {
   done
   RUNBOOK_TEST_RESUME=$place "$@"
 }
-prove_resume_checkouts() { resume_tests postgres node --test && resume_tests checkout node --test; }
+prove_resume_checkouts() { RUNBOOK_TEST_RESUME=postgres run_files && RUNBOOK_TEST_RESUME=checkout run_files; }
 prove_resume_nomad() {
   for where in $(printf '%s\n' nomad to_nomad from_nomad | sample); do
     resume_tests "$where" on_nomad node --test --test-concurrency=1 || return
