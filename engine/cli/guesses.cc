@@ -53,7 +53,8 @@ constexpr auto kGuessedOptions = std::to_array<CommandLineGuess>({
      "work",
      "--same"},
     {"--ANSWER",
-     "replace --ANSWER with --continue to finish only the unfinished run, or with --restart to do "
+     "replace --ANSWER with --continue --retry-failed to finish only the unfinished run, or with "
+     "--restart to do "
      "all steps again",
      "--restart"},
     {"--dry-run --dryrun --dry --plan --check --simulate --diff --noop",

@@ -3,8 +3,12 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <cstddef>
+#include <optional>
 #include <utility>
 
+#include "engine/advice/correction_plan.h"
+#include "engine/advice/plan_answers.h"
 #include "engine/journal/given_up.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/records/input_changes.h"
@@ -17,7 +21,9 @@
 #include "engine/resume/checkout/context_capture.h"
 #include "engine/resume/checkout/directory_change.h"
 #include "engine/resume/first_checks.h"
+#include "engine/resume/parameters/other_corrections.h"
 #include "engine/resume/targets.h"
+#include "engine/session/chosen_answer.h"
 #include "engine/session/conflict_report.h"
 #include "engine/session/endings.h"
 #include "engine/session/loop_options.h"
@@ -88,6 +94,9 @@ Task<void> plan_recipe(RunOptions& options, CheckedRun& run, const Stops& stops,
       plan.notes.push_back(Notice::warning("kept_finally", std::move(warning)));
     }
     check_work_answers(state, parts.run_id, options.as_same, options.removed);
+    if (!options.rerun.empty()) {
+      run.edits.update_options();
+    }
     record_reruns(parts, options.rerun);
     apply_work_answers(parts.session, options.as_same, options.removed);
     if (options.retry_failed) {
@@ -192,11 +201,34 @@ void note_directory_change(const RunContext& context, const RunOptions& options,
   }
 }
 
+/// A resume repeats outdated steps unasked if none is undecided, so its preview must do so too.
+void follow_correction_plan(RunOptions& options, CheckedRun& run, Plan& plan) {
+  if (!run.opened.resumed || plan.is_undo) {
+    return;
+  }
+  const OtherCorrections corrections = find_other_corrections(run, options);
+  if (!corrections.state) {
+    return;
+  }
+  const CorrectionPlan entries = correction_plan(*corrections.state);
+  if (const std::optional<std::size_t> question = next_question(entries)) {
+    plan.notes.push_back(Notice::note(fmt::format(
+        "A resume first asks whether {} runs again. To preview that, add --rerun for each step.",
+        entries[*question].title)));
+    return;
+  }
+  plan.notes.push_back(Notice::note(fmt::format(
+      "{}, so a resume {}.", correction_heading(corrections.text), decided_text(entries))));
+  apply_answer(options, {.command = CommandLine(), .plan = entries});
+  run.parts.session.settings.reuse = options.reuse;
+}
+
 }  // namespace
 
 void run_plan_session(const RunContext& context, RunOptions& options, CheckedRun& run,
                       SharedStore* shared, Plan& plan) {
   EngineParts& parts = run.parts;
+  follow_correction_plan(options, run, plan);
   note_directory_change(context, options, run, shared, plan);
   OperatorDialog dialog(parts, context.reporter);
   const PendingQuestions questions(dialog, options);

@@ -84,7 +84,9 @@ constexpr const char* kStartAnother = "or keep it and start another";
 /// Returns the answers for a rival that no process executes.
 Decision idle_rival_advice(const Rival& rival, const NewRunCommands& commands) {
   const CommandLine cancel{"cancel", rival.run.id};
-  Decision advice{.answers = {{"continue it", {rival.next_command}}, {"or cancel it", {cancel}}}};
+  Decision advice{
+      .answers = {{"continue it, without repeating its finished steps", {rival.next_command}},
+                  {"or cancel it", {cancel}}}};
   if (current_ci_job() &&
       rival.payments.empty()) {  // a resume would deploy the earlier job's commit
     advice.answers = {{"cancel it", {cancel}}, {"or continue it", {rival.next_command}}};
@@ -101,12 +103,11 @@ Decision idle_rival_advice(const Rival& rival, const NewRunCommands& commands) {
     CommandLine choice = *commands.restart;
     std::ranges::replace(choice.options, CommandLine::Option{"--restart"},
                          CommandLine::Option{kAnswerPlaceholder});
-    advice.answers.insert(
-        advice.answers.begin(),
-        {fmt::format("replace {} with --continue to finish only that run, or with --restart{} to "
-                     "do all steps again",
-                     kAnswerPlaceholder, rival.repeats.empty() ? "" : " --yes"),
-         {std::move(choice)}});
+    advice.answers.insert(advice.answers.begin(),
+                          {fmt::format("replace {} with --continue --retry-failed to finish only "
+                                       "that run, or with --restart{} to do all steps again",
+                                       kAnswerPlaceholder, rival.repeats.empty() ? "" : " --yes"),
+                           {std::move(choice)}});
   }
   if (rival.lock.empty()) {
     add_start_answer(advice, kStartAnother, commands);

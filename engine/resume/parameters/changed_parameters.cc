@@ -220,6 +220,7 @@ const Answer* implied_answer(const Error& error, const RunOptions& options) {
   const bool is_implied = error.code == Code::parameters_changed && decision != nullptr &&
                           !decision->answers.empty() &&
                           decision->answers.front().key == PromptKey::proceed &&
+                          decision->answers.front().plan.empty() &&
                           std::ranges::all_of(error.detail.at("parameters"), is_typed);
   return is_implied ? &decision->answers.front() : nullptr;
 }
@@ -264,9 +265,11 @@ void explain_changed_secrets(const PreparedRun& run, const RunOptions& options, 
     accept = plan_for_users(state, others, kept_steps_in(state, options, paths),
                             error.detail.at("secrets").get<std::vector<std::string>>(), invocation);
     accept.meaning += next_question(accept.plan) ? ", as after a rotation" : "";
+    // People paste the first command that works.
     std::erase_if(advice.answers, [](const Answer& answer) {
       return answer.command &&
-             std::ranges::count(answer.command->options, CommandLine::Option{"--rerun STEP"}) > 0;
+             (answer.command->command == "cancel" ||
+              std::ranges::count(answer.command->options, CommandLine::Option{"--rerun STEP"}) > 0);
     });
   }
   set_question(error, std::move(advice));

@@ -14,8 +14,8 @@ void explain_changed_parameters(PreparedRun& run, const RunOptions& options, Err
 /// kept. Call it before the reruns are recorded.
 void warn_of_work_with_old_value(PreparedRun& run, const RunOptions& options);
 
-/// Returns the answer that needs no question: -p has named the changed parameters, and their plan
-/// has no undecided step. Otherwise returns null.
+/// Returns the answer that needs no question: -p has named the changed parameters, and no kept step
+/// has used them. Otherwise returns null.
 const Answer* implied_answer(const Error& error, const RunOptions& options);
 
 /// Adds the steps that are known to have received the old values to an Error(secret_changed) of

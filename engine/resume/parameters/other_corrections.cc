@@ -82,6 +82,10 @@ RunState state_after_comparison(Clock& clock, Store& real_store, const ModuleLis
   establish_context(copy, options, false);
   record_start(copy.parts, copy.opened, options, copy.inputs, copy.session_context);
   change.record();
+  if (!options.rerun.empty()) {
+    copy.edits.update_options();
+    record_reruns(copy.parts, options.rerun);
+  }
   copy.parts.loop.on_idle([&copy] { copy.parts.journal.flush(); });
   copy.parts.loop.spawn(compare_copy(copy));
   copy.parts.loop.run();
@@ -177,9 +181,6 @@ bool may_repeat_with_present_options(Clock& clock, Store& store, const ModuleLis
 
 OtherCorrections find_other_corrections(const PreparedRun& run, const RunOptions& allowed) {
   OtherCorrections found;
-  if (allowed.dry_run != nullptr) {  // a plan stops for none of them
-    return found;
-  }
   try {
     RunState state = state_after_comparison(run.context.clock, run.context.store,
                                             run.context.modules, run.context.writer, allowed,

@@ -37,13 +37,17 @@ async function answerPlan(site, incident, screen, commands) {
   return deleteTag ? `${deleteTag[0]} && ${answered}` : answered;
 }
 
+function answerAsPrinted(flag, screen) {
+  return new RegExp(`with (${flag}(?: --\\S+)*) to`).exec(screen.output)[1];
+}
+
 /** Returns the kind of a stop, and the command with which the operator reacts to it. */
 async function react(site, incident, screen) {
   const commands = [...screen.output.matchAll(ACTING_COMMAND)].map((match) => match[1]);
   const [first = ''] = commands;
   if (/^runbook resume .*--ANSWER/.test(first)) return ['asks', await answerPlan(site, incident, screen, commands)];
   if (incident.repair) return ['repaired', incident.repair.replace('@RUN', /run=(\S+)/.exec(site.transcript)[1])];
-  if (first.includes('--ANSWER')) return ['asks', first.replace('--ANSWER', incident.answer)];
+  if (first.includes('--ANSWER')) return ['asks', first.replace('--ANSWER', answerAsPrinted(incident.answer, screen))];
   assert.ok(first, `the stop offers no command${site.transcript}`);
   return ['advised', first];
 }
