@@ -194,9 +194,7 @@ Task<Json> sh(Call& call) {
     co_return co_await execute_marked(call, std::move(spec), std::move(shown), &line);
   } catch (Error& error) {
     if (progress && error.detail.contains("exit")) {
-      if (std::vector<std::string> names = progress->finished_commands(); !names.empty()) {
-        error.detail["finished"] = std::move(names);
-      }
+      error.detail["finished"] = progress->finished_commands();
     }
     throw;
   }

@@ -361,7 +361,8 @@ void explain_next_attempt(const Attempt& attempt, Error& error) {
   if (attempt.replay && !error.message.empty() && attempt.replay->failed_script == error.message) {
     error.detail["script"] = true;
   }
-  if (error.detail.contains("finished") && attempt.retries != nullptr) {
+  if (error.detail.contains("finished") && !error.detail.at("finished").empty() &&
+      attempt.retries != nullptr) {
     const StepOptions& options = attempt.retries->options;
     if (!options.idempotent && !options.probe && options.on_unknown != OnUnknown::rerun) {
       error.detail["needs_answer"] = true;  // see command_consent.h
