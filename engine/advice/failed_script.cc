@@ -13,8 +13,11 @@ namespace {
 /// first.
 bool script_needs_answer(const RunState& state, const StepState& failed) {
   const CallState* call = failed_command(state, failed);
-  return call != nullptr && !failed.marked &&
-         Error::from_json(state.error).detail.contains("needs_answer") &&
+  if (call == nullptr || failed.marked || !is_partly_done_script(state, *call)) {
+    return false;
+  }
+  const bool has_record = Error::from_json(call->error).detail.contains("finished");
+  return (!has_record || Error::from_json(state.error).detail.contains("needs_answer")) &&
          !call->arguments.contains("creates") && !is_partial_load(*call) &&
          open_rollbacks(state).empty();
 }

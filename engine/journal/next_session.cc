@@ -52,12 +52,14 @@ std::string partly_done_text(const CallState& call, bool runs_again) {
   return fmt::format("{} did not finish; {}", command, progress);
 }
 
-std::vector<std::string> partly_done_texts(const std::vector<const CallState*>& calls,
+std::vector<std::string> partly_done_texts(const RunState& state,
+                                           const std::vector<const CallState*>& calls,
                                            bool runs_again) {
   std::vector<std::string> texts;
   const std::size_t count = calls.size();
   for (std::size_t i = 0; i < std::min(count, kListedCalls); ++i) {
-    texts.push_back(partly_done_text(*calls[i], runs_again));
+    texts.push_back(
+        partly_done_text(*calls[i], runs_again && !is_partly_done_script(state, *calls[i])));
   }
   if (count > kListedCalls) {
     texts.push_back(fmt::format("{} steps in total have such a call", count));
@@ -111,7 +113,7 @@ NextSession next_session(const RunState& state) {
       }
     }
   }
-  next.notes = partly_done_texts(partly_done, true);
+  next.notes = partly_done_texts(state, partly_done, true);
   for (std::size_t i = 0; i < std::min(partly_done.size(), kListedCalls); ++i) {
     if (partly_done[i]->is_abandoned || !recorded_progress(*partly_done[i]).empty()) {
       next.definite_notes.push_back(next.notes[i]);
@@ -165,7 +167,7 @@ std::vector<std::string> abandoned_work(const RunState& state) {
       }
     }
   }
-  return partly_done_texts(calls, false);
+  return partly_done_texts(state, calls, false);
 }
 
 std::string finished_call_names(const std::vector<const CallState*>& calls) {

@@ -45,6 +45,9 @@ std::vector<std::string> ScriptProgress::finished_commands() const {
   constexpr std::string_view kSuccess = " 0";
   std::vector<std::string> names;
   std::ifstream file(path_);
+  if (!file) {
+    return {"..."};  // the script has deleted it
+  }
   for (std::string line; std::getline(file, line);) {
     if (line.size() > kSuccess.size() && line.ends_with(kSuccess)) {
       names.push_back(valid_text(line.substr(0, line.size() - kSuccess.size())));

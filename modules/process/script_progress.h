@@ -18,7 +18,8 @@ class ScriptProgress {
 
   /// Returns the code that must precede the script, on its first line.
   std::string trap() const;
-  /// Returns the names of the first commands that have succeeded, except the script's last one.
+  /// Returns the names of the first commands that have succeeded, and "..." if the record is
+  /// incomplete.
   std::vector<std::string> finished_commands() const;
 
  private:

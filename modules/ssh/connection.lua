@@ -186,6 +186,7 @@ end
 --- @return table
 function connection.explained(options, shown, lines, report)
   local finished = progress.take_finished(lines)
+  finished = finished and data.array(finished)
   local problem = { code = 'RB0612', detail = { host = options.host, lines = data.array(lines), finished = finished } }
   local said = table.concat(lines, '\n')
   if not report then

@@ -11,8 +11,8 @@ trap : HUP INT TERM
 RUNBOOK_PROGRESS=$file "$@"
 status=$?
 case ,$0, in *,"$status",*) ;; *)
-  names=$(sed -n 's/\(..*\) 0$/\1/p' "$file" | tr '\n' ' ')
-  [ -z "$names" ] || printf 'runbook: finished commands: %s\n' "$names" >&2 ;;
+  names=$({ sed -n 's/\(..*\) 0$/\1/p' "$file" 2>/dev/null || echo ...; } | tr '\n' ' ')
+  printf 'runbook: finished commands: %s\n' "$names" >&2 ;;
 esac
 rm -f "$file"
 exit "$status"]]
@@ -31,10 +31,10 @@ end
 
 --- Removes the report from the last lines of a failed script.
 --- @param lines string[]
---- @return string[]? names
+--- @return string[]? names nil if there is no report
 function progress.take_finished(lines)
   for index = #lines, 1, -1 do
-    local before, report = lines[index]:match '^(.*)runbook: finished commands: (.*)$'
+    local before, report = lines[index]:match '^(.*)runbook: finished commands:(.*)$'
     if report then
       lines[index] = before -- the script's last line, if it had no newline
       if before == '' then

@@ -14,7 +14,23 @@ const SCRIPTS = [
   ['A="x y" touch a; ID=$(date); false', 'A=... ID=...'],
   ['for i in 1 2; do test $i = 1; touch a; done', 'touch'],
   ['source lib.sh; half', 'touch'],
-  ['for i in $(seq 20); do touch a; done; false', 'touch '.repeat(8).trim()],
+  ['for i in {1..20}; do touch a; done; false', `${'touch '.repeat(8)}...`],
+  ['touch a; TZ=UTC cp a missing/', 'touch'],
+  ['touch a; note="two words"; false', 'touch'],
+  ['readonly name=a text=b word=c; touch a; false', 'touch'],
+  ['mkdir -p day=1; cp "$(type -P true)" day=1/load; ./day=1/load; false', 'mkdir cp ./day=...'],
+  ['! touch a; false', 'touch'],
+  ['test -e online || touch a | false', 'false'],
+  ['set +e; (touch a); exit 1', 'touch'],
+  ['[ "$(touch a)" = failed ] || false', '$(...)'],
+  ['touch a; while read -r line; do :; done <missing', 'touch'],
+  ['touch a\nif then', 'touch'],
+  ['trap : DEBUG; touch a; false', '...'],
+  ['[ "$(echo a)" = b ] || exit 1', ''],
+  ['test "$(echo a)" = b', ''],
+  ['grep -q absent lib.sh || TZ=UTC false', ''],
+  ['(cd . && false)', ''],
+  ['false && touch a', ''],
   ['cd .; export A=b; B="x y" C=$A; D=(a b); E=$((1 + 2)); F=${A:-a b}; set -x; [ -e lib.sh ]; false', ''],
   ['cp "$(date)" "$(echo a; echo b)"', ''],
   ['false || exit 3', ''],
@@ -66,6 +82,26 @@ for (const [module, shell] of Object.entries(SHELLS)) {
     }
   });
 }
+
+test('a failed script that has no record of its progress needs an answer', async (t) => {
+  // Without mktemp, the host cannot keep the record.
+  const project = create(t, `local sh = ${SHELLS.ssh}\nstep('pay', function() sh 'echo paid >>ledger; test -e online' end)`);
+  project.write('bin/on_hosts/mktemp', `#!/bin/sh\n[ $# -gt 0 ] && exec /usr/bin/mktemp "$@"\n`, 0o755);
+  await project.exits(1, 'run', 'r.lua');
+  project.write('online', '');
+  assert.match(await project.exits(12, 'resume'), /may be partly done[^]*--repeat pay[^]*pay call-done/);
+  assert.deepEqual(project.lines('ledger'), ['paid']);
+  await project.exits(0, 'resume', '--repeat', 'pay');
+});
+
+test('an interrupted script that has failed its step needs an answer', async (t) => {
+  const project = create(t, `step('pay', { on_unknown = 'fail' }, function() process.sh 'echo paid >>ledger; test -e online || kill -9 $$' end)`);
+  assert.match(await project.exits(11, 'run', 'r.lua'), /--repeat pay/);
+  project.write('online', '');
+  assert.match(await project.exits(12, 'resume'), /--repeat pay/);
+  assert.deepEqual(project.lines('ledger'), ['paid']);
+  await project.exits(0, 'resume', '--repeat', 'pay');
+});
 
 test('a plain resume repeats a script that failed in its first command, or that the recipe lets repeat', async (t) => {
   for (const [options, script] of [['{}', 'cd .; test -e online; echo paid >>ledger'], ["{ on_unknown = 'rerun' }", 'touch a; test -e online']]) {

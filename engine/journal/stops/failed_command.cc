@@ -76,7 +76,8 @@ std::string finished_commands(const Json& error) {
   std::string text;
   for (const Json& name : detail.contains("finished") ? detail.at("finished") : Json::array()) {
     if (name.is_string()) {
-      text += (text.empty() ? "" : ", ") + name.get<std::string>();
+      text += text.empty() ? "" : ", ";
+      text += name == "..." ? "commands that were not recorded" : name.get<std::string>();
     }
   }
   const std::string& line = string_field(detail, "failed_line");
@@ -87,6 +88,16 @@ std::string finished_commands(const Json& error) {
                        one_line(line.substr(start, line.find('\n', start) - start), kLongestLine));
   }
   return one_line(text);
+}
+
+bool is_partly_done_script(const RunState& state, const CallState& failed) {
+  const Json detail = Error::from_json(failed.error).detail;
+  if (detail.contains("finished")) {
+    return !detail.at("finished").empty();
+  }
+  // A mock runs no commands.
+  return state.created.mocked.is_null() &&
+         (failed.primitive == "process.sh" || failed.primitive == "ssh.sh");
 }
 
 bool is_partial_load(const CallState& failed) {

@@ -15,6 +15,9 @@ const CallState* failed_command(const RunState& state, const StepState& step);
 /// Returns an empty string if there are none.
 std::string finished_commands(const Json& error);
 
+/// Returns whether a failed script had finished a command, or has no record of its progress.
+bool is_partly_done_script(const RunState& state, const CallState& failed);
+
 /// Returns whether a failed command may have applied a part of its `stdin_file`.
 bool is_partial_load(const CallState& failed);
 

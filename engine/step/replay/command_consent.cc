@@ -74,7 +74,7 @@ Task<void> require_command_consent(Session& session, const Scope& outer, const S
     co_return;
   }
   const bool is_partly_done =
-      !finished_commands(call->error).empty() && spec.options.on_unknown != OnUnknown::rerun;
+      is_partly_done_script(session.state(), *call) && spec.options.on_unknown != OnUnknown::rerun;
   if (std::ranges::any_of(session.settings.repeat, contains_step)) {
     if (is_partly_done && !asks_about_partial_load(outer, *call, spec.options)) {
       session.answered_steps.insert(step.path);  // the flag must not also decide a replay conflict
