@@ -20,6 +20,10 @@ inline constexpr records::RunRecord<bool> kUnstoredSecret{"later sources", "unst
 /// `true`: crypto.random or a once call has kept a secret, of which the run may have the only copy.
 inline constexpr records::RunRecord<bool> kGeneratedSecret{"later sources", "generated secret"};
 
+/// Of a step whose calls have kept secrets: `true` if all were read, and `false` if one was
+/// generated.
+inline constexpr records::ScopedRecord<bool> kSecretsWereRead{"later sources", "secrets read"};
+
 /// Of a step: its command has read the state directory. `true` after --reuse.
 inline constexpr records::ScopedRecord<bool> kStoreRead{"later sources", "store read"};
 

@@ -19,7 +19,6 @@
 #include "engine/files/inputs/read_watch.h"
 #include "engine/files/inputs/setup_reads.h"
 #include "engine/io/process/added_variables.h"
-#include "engine/journal/records/kinds.h"
 #include "engine/lua/calls/call_stack.h"
 #include "engine/step/replay/attempt_replay.h"
 
@@ -87,9 +86,8 @@ void add_secret_parameters(const Session& session, const Json& value,
       }
     }
     for (const auto& secret : session.vault.known()) {
-      if (records::kSecretFingerprint.exists(session.state(), secret.first) &&
-          text->find(session.vault.placeholder(secret.first)) != std::string::npos) {
-        names.insert(secret.first);  // of secret()
+      if (text->find(session.vault.placeholder(secret.first)) != std::string::npos) {
+        names.insert(secret.first);  // of secret(), or one that a call has kept
       }
     }
   } else if (value.is_structured()) {

@@ -22,6 +22,20 @@
 #include "engine/store/shared_store.h"
 
 namespace runbook::lua {
+namespace {
+
+void record_origin(Session& session, const std::string& path, bool is_generated) {
+  if (is_generated) {
+    session.journal.append(kGeneratedSecret.event(true));
+  }
+  const StepState* step = session.state().find_step(path);
+  if (step != nullptr && step->state == State::running &&
+      (is_generated || !kSecretsWereRead.exists(session.state(), path))) {
+    session.journal.append(kSecretsWereRead.event(!is_generated), path);
+  }
+}
+
+}  // namespace
 
 MadeSecrets::MadeSecrets(Session& session, SourceIndex& sources, std::string file)
     : session_(session),
@@ -167,9 +181,9 @@ void MadeSecrets::keep_produced(const Json& options, Json& result) {
 
 void MadeSecrets::keep_and_log(LiveCall& call, const std::string& primitive, Json& result) {
   // The record comes first: a crash right after it must not leave a secret that no step has used.
-  if (call.options().contains("keep") &&
-      (!call.intents().empty() || primitive == "crypto.random")) {
-    session_.journal.append(kGeneratedSecret.event(true));
+  if (call.options().contains("keep")) {
+    record_origin(session_, call.step_path(),
+                  !call.intents().empty() || primitive == "crypto.random");
   }
   keep_produced(call.options(), result);
   if (!call.keeps() || !result.is_object() || call.options().value("quiet", false)) {
