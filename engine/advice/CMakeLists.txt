@@ -1,6 +1,6 @@
 runbook_library(runbook_advice HOT
   SOURCES outdated_work.cc repetition_risks.cc effect_order.cc input_answers.cc
-  COLD_SOURCES after_failure.cc failed_script.cc missing_result.cc conflict_answers.cc decision_commands.cc earlier_work.cc next_commands.cc
+  COLD_SOURCES after_failure.cc expired_secret.cc failed_script.cc missing_result.cc conflict_answers.cc decision_commands.cc earlier_work.cc next_commands.cc
     repeating_commands.cc suggested_commands.cc
     correction_list.cc gate_evidence.cc offered_commands.cc repeat_from.cc repeated_steps.cc run_warnings.cc start_arguments.cc
     command_scanner.cc decision.cc invocation.cc ranked_answer.cc correction_answers.cc kept_steps.cc

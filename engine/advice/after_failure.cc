@@ -9,6 +9,7 @@
 
 #include "engine/advice/decision_commands.h"
 #include "engine/advice/earlier_work.h"
+#include "engine/advice/expired_secret.h"
 #include "engine/advice/failed_script.h"
 #include "engine/advice/missing_result.h"
 #include "engine/advice/repeated_steps.h"
@@ -218,7 +219,7 @@ RankedAnswers steps_for_unconfirmed(const RunState& state, const std::string& ru
                                     const StepState& failed) {
   const bool looks_done = Error::from_json(state.error).detail.value("looks_done", false);
   const CallState* call = failed_command(state, failed);
-  if (!looks_done && call != nullptr && !finished_commands(call->error).empty()) {
+  if (!looks_done && call != nullptr && is_partly_done_script(state, *call)) {
     RankedAnswers steps = steps_for_partial_script(state, run, failed);
     steps.push_back({"cancel", run, "ends the run without repeating anything"});
     return steps;
@@ -376,6 +377,7 @@ RankedAnswers steps_after_failure(const RunState& state, const std::string& run)
   }
   if (failed != nullptr && is_of_recipe) {
     add_alternatives(steps, state, run, *failed);
+    add_renewal_of_secret(steps, state, run, *failed);
   } else if (failed != nullptr) {
     append(steps, steps_for_failed(*failed, run));
   }
