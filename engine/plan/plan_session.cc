@@ -88,7 +88,7 @@ Task<void> plan_recipe(RunOptions& options, CheckedRun& run, const Stops& stops,
       plan.notes.push_back(Notice::warning("kept_finally", std::move(warning)));
     }
     check_work_answers(state, parts.run_id, options.as_same, options.removed);
-    record_reruns(parts, options.rerun);
+    record_reruns(parts, options.rerun, options.outline);
     apply_work_answers(parts.session, options.as_same, options.removed);
     if (options.retry_failed) {
       record_retries(parts.journal);

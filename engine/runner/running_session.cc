@@ -152,7 +152,7 @@ Task<void> RunningSession::drive_recipe() {
     context_.reporter.report(notice);
   }
   warn_of_work_with_old_value(*run_, options_);
-  former_results_ = record_reruns(parts_, std::exchange(options_.rerun, {}));
+  former_results_ = record_reruns(parts_, std::exchange(options_.rerun, {}), options_.outline);
   watch_env_files(parts_.session, env_files_);
   watch_rerun_outputs(parts_.session);
   if (options_.retry_failed) {

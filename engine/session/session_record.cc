@@ -256,7 +256,8 @@ Json added_parameters(const RunState& state) {
   return records::kParameter.all(state);
 }
 
-std::vector<FormerResult> record_reruns(EngineParts& parts, const std::vector<std::string>& steps) {
+std::vector<FormerResult> record_reruns(EngineParts& parts, const std::vector<std::string>& steps,
+                                        const std::function<RecipeOutline()>& outline) {
   std::vector<FormerResult> former;
   for (const std::string& step : steps) {
     const RunState& state = parts.journal.state();
@@ -264,7 +265,10 @@ std::vector<FormerResult> record_reruns(EngineParts& parts, const std::vector<st
         known != nullptr && has_result(known->state)) {
       former.push_back({step, known->value});
     }
-    std::vector<std::string> forgotten = forgotten_by_rerun(state, step);
+    // The event is needed for a new step too, or a cluster's retry of the job would repeat it.
+    const bool is_new = outline && state.steps.under(step).empty() && names_step(outline(), step);
+    std::vector<std::string> forgotten =
+        is_new ? std::vector<std::string>() : forgotten_by_rerun(state, step);
     record_interrupted_rollbacks(parts.session, forgotten);
     for (const CallState* call :
          calls_among(repeated_by_rewind(state, step, forgotten), EffectSource::open_call)) {

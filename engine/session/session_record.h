@@ -1,10 +1,12 @@
 #pragma once
 // What a session records of itself: its beginning and its end, --rerun, the sources it loaded.
 
+#include <functional>
 #include <set>
 #include <string>
 #include <vector>
 
+#include "engine/journal/expected_steps.h"
 #include "engine/session/engine_parts.h"
 #include "engine/session/new_results.h"
 
@@ -31,8 +33,9 @@ Json added_parameters(const RunState& state);
 /// Forgets each step of --rerun, what is under it, and the results of what is around it. Returns
 /// the results that the steps had. The open calls of all that is done again are given up, since the
 /// operator has decided so; but those that use up a resource stay open, and are settled by their
-/// primitive. Throws Error(step_not_found).
-std::vector<FormerResult> record_reruns(EngineParts& parts, const std::vector<std::string>& steps);
+/// primitive. Throws Error(step_not_found), except for a new step that the recipe's `outline` has.
+std::vector<FormerResult> record_reruns(EngineParts& parts, const std::vector<std::string>& steps,
+                                        const std::function<RecipeOutline()>& outline = {});
 
 /// Keeps a source that was loaded. Returns whether it is another one than when the run loaded it
 /// before. Throws Error if the journal could not be written.
