@@ -13,6 +13,7 @@
 #include "engine/base/advice_text.h"
 #include "engine/base/error.h"
 #include "engine/base/text/shown_text.h"
+#include "engine/cli/shared/appended_steps.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/cluster_options.h"
 #include "engine/cli/shared/cluster_session.h"
@@ -21,6 +22,7 @@
 #include "engine/cli/shared/if_head.h"
 #include "engine/cli/shared/named_step.h"
 #include "engine/cli/shared/notifier.h"
+#include "engine/cli/shared/recipe_outline.h"
 #include "engine/cli/shared/recorded_run.h"
 #include "engine/cli/shared/repeated_calls.h"
 #include "engine/cli/shared/rewind_confirmation.h"
@@ -35,6 +37,7 @@
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/load.h"
 #include "engine/journal/permitted_commands.h"
+#include "engine/journal/rewind.h"
 #include "engine/journal/submission.h"
 #include "engine/recipe/parameters.h"
 #include "engine/resume/checkout/job_update.h"
@@ -43,6 +46,7 @@
 #include "engine/session/admission.h"
 #include "engine/session/held_runs.h"
 #include "engine/session/mocked_run.h"
+#include "engine/session/omitted_work.h"
 #include "engine/session/opened_run.h"
 #include "engine/session/run_options.h"
 #include "engine/session/run_search.h"
@@ -197,12 +201,53 @@ CommandLine command_to_start_again(const Context& context, const Project& projec
                        answers);
 }
 
+std::string quoted_steps(const std::vector<std::string>& steps) {
+  return one_line(fmt::format("\"{}\"", fmt::join(steps, "\", \"")), 1000);
+}
+
+void warn_of_kept_finally(Context& context, const RunState& state,
+                          const std::vector<std::string>& steps) {
+  if (const std::string warning = kept_finally_warning(state, steps); !warning.empty()) {
+    context.warn("kept_finally", warning);
+  }
+}
+
+/// A condition of the recipe may have left out a new step that --rerun names.
+void warn_of_unreached_steps(Context& context, Store& store, const RunOptions& options) {
+  const RunState state = read_run_state(store, options.run);
+  for (const std::string& step : options.rerun) {
+    if (state.steps.under(step).empty() && step.find("…") == std::string::npos) {
+      context.warn("missing_work",
+                   fmt::format("the recipe has ended without reaching {}", quoted_steps({step})));
+    }
+  }
+}
+
+void offer_appended_steps(Context& context, const RunState& state, const RunRow& row,
+                          const std::vector<std::string>& appended) {
+  CommandLine resume{"resume", row.id};
+  for (const std::string& step : appended) {
+    resume.options.push_back({"--rerun", step});
+  }
+  context.err.write(
+      fmt::format("Run {} of {} is done, but the recipe has new steps: {}.\n"
+                  "To run them, and keep the finished steps:\n  {}\n",
+                  row.id, row.recipe, quoted_steps(appended), context.state_option.line(resume)));
+  warn_of_kept_finally(context, state, appended);
+}
+
 /// Nothing is left to do: says so, and gives the results again.
 int say_finished(Context& context, const Project& project, Store& store, const RunRow& row) {
   if (static_cast<RunPhase>(row.state) != RunPhase::ok) {
     reject_ended_run(context, project, store, row);
   }
-  context.err.write(fmt::format("Nothing left to do: run {} of {} is done.\n", row.id, row.recipe));
+  if (const auto appended = appended_steps(project, store, row, context.modules);
+      appended.empty()) {
+    context.err.write(
+        fmt::format("Nothing left to do: run {} of {} is done.\n", row.id, row.recipe));
+  } else {
+    offer_appended_steps(context, read_run_state(store, row.id), row, appended);
+  }
   print_recorded_results(context, project, store, row.id);
   return 0;
 }
@@ -225,11 +270,19 @@ int plan_resume(Context& context, const Project& project, Store& store, const Ru
   if (!options.from.empty()) {
     check_from_step(read_run_state(store, row.id), options);
   }
+  if (const auto appended = appended_steps(project, store, row, context.modules);
+      !appended.empty()) {
+    const RunState state = read_run_state(store, row.id);
+    for (const std::string& step : without_appended(state, options.rerun, appended)) {
+      forgotten_by_rerun(state, step);  // rejects an unknown step
+    }
+    enable_outline(options, context.modules);
+  }
   return report_plan(context, store, std::move(options));
 }
 
 /// Lists what --from and --rerun repeat. Returns false if the operator declines.
-bool confirm_repetitions(Context& context, const Project& project, Store& store,
+bool confirm_repetitions(Context& context, const Project& project, Store& store, const RunRow& row,
                          RunOptions& options) {
   if (!options.from.empty() && !confirm_from_step(context, store, options)) {
     return false;
@@ -253,7 +306,18 @@ bool confirm_repetitions(Context& context, const Project& project, Store& store,
   }
   const RunState state = read_run_state(store, options.run);
   show_secret_names(context, project, options.run, state);
-  return confirm_reruns(context, state, options.run, options.rerun);
+  const std::vector<std::string> appended = appended_steps(project, store, row, context.modules);
+  const std::vector<std::string> repeated = without_appended(state, options.rerun, appended);
+  if (!repeated.empty() && !confirm_reruns(context, state, options.run, repeated)) {
+    return false;
+  }
+  if (std::ranges::all_of(repeated, is_ending)) {  // otherwise the confirmation has warned
+    warn_of_kept_finally(context, state, options.rerun);
+  }
+  if (!appended.empty()) {
+    context.err.write(fmt::format("New steps of the recipe: {}.\n", quoted_steps(appended)));
+  }
+  return true;
 }
 
 int resume_notifying(Context& context, Notifier& notifier) {
@@ -303,7 +367,7 @@ int resume_notifying(Context& context, Notifier& notifier) {
   notifier.choose_profile_for(*store, options);
   check_typed_steps(context, *store, options);
   check_newer_run(context, *store, row, options);
-  if (!confirm_repetitions(context, project, *store, options)) {
+  if (!confirm_repetitions(context, project, *store, row, options)) {
     return kNotConfirmed;
   }
   const OutputFormat format = output_format(context.arguments, true);
@@ -313,6 +377,9 @@ int resume_notifying(Context& context, Notifier& notifier) {
   const RunReport report = answer_rejections(context, *store, options, [&](const auto& hides) {
     return report_session(context, project, notifier, *store, options, hides);
   });
+  if (!is_unfinished(row) && report.phase == RunPhase::ok) {
+    warn_of_unreached_steps(context, *store, options);
+  }
   notifier.report_end(*store, report);
   return report.exit;
 }
