@@ -306,3 +306,25 @@ test('check and the mock chain know names and salts', async (t) => {
   project.write('r.lua', recipe.replace('redeploy = p.', 'redeplo = p.'));
   assert.match((await project.runbook('check', 'r.lua')).output, /did you mean.*redeploy/i);
 });
+
+test('only a named deployment and a top-up count as idempotent when a run repeats them', async (t) => {
+  const chain = await newChain(t);
+  const { project } = chain;
+  const world = async () => [await chain.contracts(), await chain.rpc('eth_getTransactionCount', ALICE, 'latest')];
+  for (const [expression, isIdempotent] of [
+    [deploy(), true],
+    [`chain:top_up { to = '0x${'12'.repeat(20)}', target = '1 ether' }`, true],
+    [REDEPLOY, false],
+    [`chain:deploy { artifact = ${artifact()}, args = { 'one' } }`, false],
+  ]) {
+    const recipe = chain.recipe(expression);
+    project.write(recipe, `${project.read(recipe)}\nstep('check', function() fail 'not ready' end)`);
+    await project.exits(1, 'run', recipe);
+    const before = await world();
+    for (const command of [['resume', '--rerun', 'deploy'], ['resume', '--from', 'deploy', '--yes'], ['run', recipe, '--restart', '--yes']]) {
+      const output = await project.exits(1, ...command);
+      assert.equal(/already took effect|not idempotent/.test(output), !isIdempotent, output);
+    }
+    if (isIdempotent) assert.deepEqual(await world(), before);
+  }
+});
