@@ -146,13 +146,15 @@ Task<void> RunningSession::do_purpose() {
 
 Task<void> RunningSession::drive_recipe() {
   const std::vector<Notice> replaced = co_await replace_others();
+  const bool had_ended = parts_.journal.state().finished;  // only then can --rerun name a new step
   begin();
   for (const Notice& notice : replaced) {
     co_await parts_.journal.durable();  // the screen has the run's beginning first
     context_.reporter.report(notice);
   }
   warn_of_work_with_old_value(*run_, options_);
-  former_results_ = record_reruns(parts_, std::exchange(options_.rerun, {}), options_.outline);
+  former_results_ = record_reruns(parts_, std::exchange(options_.rerun, {}),
+                                  had_ended ? options_.outline : nullptr);
   watch_env_files(parts_.session, env_files_);
   watch_rerun_outputs(parts_.session);
   if (options_.retry_failed) {

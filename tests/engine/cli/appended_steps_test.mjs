@@ -54,6 +54,13 @@ test('a mistyped name changes nothing', async (t) => {
   assert.match(await project.exits(0, 'resume', '@last'), /is done, but/);
 });
 
+test('--rerun does not start a new run', async (t) => {
+  const project = new Project(t);
+  project.write('r.lua', BASE + ANNOUNCE);
+  assert.match((await project.runbook('run', 'r.lua', '--rerun', 'announce')).output, /RB0107/);
+  assert.deepEqual(project.lines('ledger'), []);
+});
+
 test('a step that the run has omitted, or one before finished work, is not appended', async (t) => {
   const base = `${BASE}if env('NOTIFY', '') ~= '' then step('notify', work 'notify') end\n`;
   const project = await succeeded(t, '-- edited\n', base);
