@@ -97,7 +97,7 @@ Task<void> plan_recipe(RunOptions& options, CheckedRun& run, const Stops& stops,
     if (!options.rerun.empty()) {
       run.edits.update_options();
     }
-    record_reruns(parts, options.rerun);
+    record_reruns(parts, options.rerun, options.outline);
     apply_work_answers(parts.session, options.as_same, options.removed);
     if (options.retry_failed) {
       record_retries(parts.journal);

@@ -147,6 +147,7 @@ Task<void> RunningSession::do_purpose() {
 
 Task<void> RunningSession::drive_recipe() {
   const std::vector<Notice> replaced = co_await replace_others();
+  const bool had_ended = parts_.journal.state().finished;  // only then can --rerun name a new step
   begin();
   for (const Notice& notice : replaced) {
     co_await parts_.journal.durable();  // the screen has the run's beginning first
@@ -156,7 +157,8 @@ Task<void> RunningSession::drive_recipe() {
   if (!options_.rerun.empty()) {
     run_->edits.update_options();
   }
-  former_results_ = record_reruns(parts_, std::exchange(options_.rerun, {}));
+  former_results_ = record_reruns(parts_, std::exchange(options_.rerun, {}),
+                                  had_ended ? options_.outline : nullptr);
   watch_env_files(parts_.session, env_files_);
   watch_rerun_outputs(parts_.session);
   if (options_.retry_failed) {

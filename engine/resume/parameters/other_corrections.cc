@@ -84,7 +84,7 @@ RunState state_after_comparison(Clock& clock, Store& real_store, const ModuleLis
   change.record();
   if (!options.rerun.empty()) {
     copy.edits.update_options();
-    record_reruns(copy.parts, options.rerun);
+    record_reruns(copy.parts, options.rerun, options.outline);
   }
   copy.parts.loop.on_idle([&copy] { copy.parts.journal.flush(); });
   copy.parts.loop.spawn(compare_copy(copy));
