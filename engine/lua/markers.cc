@@ -2,6 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <memory>
+#include <utility>
+
 #include "engine/base/error.h"
 #include "engine/lua/error_value.h"
 #include "engine/lua/lazy.h"
@@ -12,6 +15,23 @@ namespace {
 
 // Marks the metatable of a read-only view; its value there is the table that is viewed.
 char kViewed = 0;
+// Its value there is the view's ViewObserver, if it has one.
+char kViewObserver = 0;
+
+int destroy_view_observer(lua_State* L) {
+  std::destroy_at(static_cast<ViewObserver*>(lua_touserdata(L, 1)));
+  return 0;
+}
+
+// __index(view, key), with the observer and the viewed table as upvalues
+int read_observed_field(lua_State* L) {
+  if (lua_type(L, 2) == LUA_TSTRING) {
+    (*static_cast<ViewObserver*>(lua_touserdata(L, lua_upvalueindex(1))))(lua_tostring(L, 2));
+  }
+  lua_settop(L, 2);
+  lua_gettable(L, lua_upvalueindex(2));
+  return 1;
+}
 
 int refuse_assignment(lua_State* L) {
   luaL_checktype(L, 1, LUA_TTABLE);
@@ -95,10 +115,34 @@ void push_read_only(lua_State* L, int index, const char* what) {
   lua_setmetatable(L, -2);
 }
 
+void observe_view(lua_State* L, int index, ViewObserver observer) {
+  lua_getmetatable(L, index);
+  const int metatable = lua_gettop(L);
+  std::construct_at(static_cast<ViewObserver*>(lua_newuserdata(L, sizeof(ViewObserver))),
+                    std::move(observer));
+  lua_createtable(L, 0, 1);
+  lua_pushcfunction(L, destroy_view_observer);
+  lua_setfield(L, -2, "__gc");
+  lua_setmetatable(L, -2);
+  lua_pushlightuserdata(L, &kViewObserver);
+  lua_pushvalue(L, -2);
+  lua_rawset(L, metatable);
+  lua_getfield(L, metatable, "__index");
+  lua_pushcclosure(L, guarded<read_observed_field>, 2);
+  lua_setfield(L, metatable, "__index");
+  lua_pop(L, 1);
+}
+
 bool push_viewed(lua_State* L, int index) {
   if (lua_getmetatable(L, index) == 0) {
     return false;
   }
+  lua_pushlightuserdata(L, &kViewObserver);
+  lua_rawget(L, -2);
+  if (const auto* observer = static_cast<const ViewObserver*>(lua_touserdata(L, -1))) {
+    (*observer)(nullptr);
+  }
+  lua_pop(L, 1);
   lua_pushlightuserdata(L, &kViewed);
   lua_rawget(L, -2);
   return keep_table(L);

@@ -59,6 +59,8 @@ class Scheduler {
 
   /// Returns the scope of the code that is running. REQUIRES: called by Lua.
   Scope& scope() { return *current_; }
+  /// Returns the same, or null if no Lua code is running.
+  const Scope* running_scope() const { return current_; }
   State& state() { return state_; }
 
  private:

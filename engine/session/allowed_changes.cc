@@ -3,6 +3,8 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <cstdint>
+#include <iterator>
 #include <vector>
 
 #include "engine/base/error.h"
@@ -10,6 +12,7 @@
 #include "engine/base/text/suggestion.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/records/parameter_records.h"
+#include "engine/journal/records/used_values.h"
 #include "engine/session/context/variables.h"
 #include "engine/session/parameter_sources.h"
 
@@ -22,6 +25,20 @@ void add_child_parameters(std::vector<std::string>& names, const RunState& state
       names.push_back(child.value.prefix + "/" + parameter.key());
     }
   }
+}
+
+/// Returns the variables that the recipe has read, or that its scripts have expanded.
+std::set<std::string> used_variables(const RunState& state) {
+  std::set<std::string> names;
+  for (const auto& result : records::results_of("env").all(state)) {
+    names.insert(result.key.substr(1));
+  }
+  for (const auto& kind : {records::kCorrectedVariable, records::kInheritedVariable}) {
+    for (const auto& entry : kind.all(state)) {
+      names.insert(entry.first);
+    }
+  }
+  return names;
 }
 
 void check_kept_parameters(const Header& header, const RunState& state, const RunOptions& options) {
@@ -78,6 +95,7 @@ void allow_changes(Header& header, const RunState& state, const RunOptions& opti
       known.push_back(target.first);
     }
     add_child_parameters(known, state);
+    std::ranges::copy(used_variables(state), std::back_inserter(known));
     const SessionContext context = recorded_context(state).value_or(SessionContext());
     for (const auto& variable : context.variables.value_or(SessionContext::Values())) {
       known.push_back(variable.first);
@@ -107,6 +125,12 @@ void record_allowed_changes(Journal& journal, const RunOptions& options,
                             const SessionContext::Parameters& parameters) {
   for (const std::string& name : options.may_change) {
     journal.append(records::kMayChange.event(true, name));
+    if (used_variables(journal.state()).contains(name)) {
+      // As for a parameter, a later change asks again. The flag of a system variable lasts.
+      const std::uint32_t sessions =
+          is_system_variable(name) ? UINT32_MAX : journal.state().sessions;
+      journal.append(records::kAllowedVariable.event(sessions, name));
+    }
   }
   for (const std::string& name : options.keep) {
     if (!parameters.contains(name)) {  // the context lacks a called recipe's parameters

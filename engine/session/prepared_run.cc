@@ -9,6 +9,7 @@
 
 #include "engine/base/advice.h"
 #include "engine/base/advice_text.h"
+#include "engine/base/path.h"
 #include "engine/journal/records/input_records.h"
 #include "engine/lua/source.h"
 #include "engine/module/parse_limit.h"
@@ -23,6 +24,7 @@
 #include "engine/session/session_record.h"
 #include "engine/session/url_passwords.h"
 #include "engine/step/rotated_results.h"
+#include "engine/step/values/value_tracker.h"
 
 namespace runbook {
 namespace {
@@ -80,6 +82,22 @@ void note_corrected_secrets(const RunState& state, const RunOptions& options, In
   }
 }
 
+ValueTracker::Corrections variable_corrections(const RunState& state, const RunOptions& options) {
+  using enum ValueTracker::Corrections;
+  if (options.purpose != Purpose::run) {
+    return forbidden;
+  }
+  // Finished work is not compared once the cleanup has begun.
+  if (options.own_parameters || std::ranges::any_of(state.steps, [](const StepState& step) {
+        return is_under(step.path, "finally");
+      })) {
+    return ignored;
+  }
+  const bool has_answer = !options.rerun.empty() || !options.reuse.empty() ||
+                          !options.from.empty() || !options.may_change.empty();
+  return has_answer ? answered : followed;
+}
+
 }  // namespace
 
 // Only a replay shows whether a recipe registers a finally handler, and a replay needs the
@@ -99,6 +117,8 @@ PreparedRun::PreparedRun(const RunContext& run_context, RunOptions& options, Ope
       children(parts, options, globals, loader_host(options)),
       options_(options) {
   globals.hooks.excused_targets = options.may_change;
+  ValueTracker::of(parts.session)
+      .begin_session(variable_corrections(parts.journal.state(), options));
   globals.install();
   record_services(parts);
   if (opened.file.header) {

@@ -5,6 +5,7 @@ runbook_library(runbook_step HOT
     replay/replayed_call_end.cc replay/concurrent_writes.cc replay/overwritten_edits.cc replay/rollback_watch.cc replay/step_changes.cc
     replay/watched_targets.cc replay/rules/file_stamps.cc replay/rules/values.cc
     replay/stored_trace.cc replay/trace_history.cc replay/rules/targets.cc replay/rules/trace.cc replay/rules/trace_file.cc
+    values/value_tracker.cc values/variables.cc
   COLD_SOURCES rotated_results.cc retry_rules.cc examination.cc advance_decisions.cc open_call_decisions.cc local_evidence.cc replay_only.cc waits.cc questions.cc answer_validity.cc
     dry_run.cc preview.cc loops/batches.cc loops/item_failures.cc loops/item_limit.cc replay/changed_field.cc replay/conflict_details.cc replay/replay_conflicts.cc
     replay/applied_plan.cc replay/file_conversion.cc replay/deployments.cc replay/temporary_path.cc replay/rules/earlier_calls.cc

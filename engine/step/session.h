@@ -43,6 +43,7 @@ class DryRun;
 class EqualCalls;
 class WorkAccounting;
 class RollbackWatch;
+class ValueTracker;
 
 struct SessionSettings {
   bool resumed = false;  ///< the run had a session before
@@ -181,6 +182,7 @@ struct Session {
   std::shared_ptr<RollbackWatch> rollback_watch;    ///< null until it is needed
   std::shared_ptr<WorkAccounting> work_accounting;  ///< likewise
   std::shared_ptr<EqualCalls> equal_calls;          ///< likewise
+  std::shared_ptr<ValueTracker> value_tracker;      ///< likewise
   RelocatedCalls relocated_calls;
   std::optional<ItemNames> item_names;                ///< once there are items
   std::chrono::steady_clock::time_point last_turn{};  ///< when the loop last had its turn

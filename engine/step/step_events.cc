@@ -7,6 +7,7 @@
 
 #include "engine/base/secrets/secret.h"
 #include "engine/base/text/valid_text.h"
+#include "engine/step/values/value_tracker.h"
 
 namespace runbook {
 namespace {
@@ -41,6 +42,9 @@ void add_earlier_error(const StepState& step, Error& question) {
 void record_attempt_end(Session& session, const std::string& path, std::uint32_t number,
                         event::StepFinished end) {
   const StepState& step = *session.state().find_step(path);
+  if (has_result(end.state)) {
+    ValueTracker::of(session).end_step(step);
+  }
   session.inputs.end_attempt(step, end.state);
   session.journal.append(std::move(end), path, number);
   session.logs.close(step.index + 1);

@@ -64,6 +64,8 @@ end
 --- @field name string
 --- @field sender? string address of the sender
 local Chain = handles.class(M, 'url')
+-- A change of these outdates no finished step (stdlib/core/capture.lua), because the target identifies the chain.
+Chain.connection_options = { url = true, headers = true, request_timeout = true, patience = true }
 
 local function reading(chain, more)
   return over(chosen(chain.options, read_options), more or {})

@@ -27,6 +27,33 @@ for pc, op in ipairs(opcodes(load 'for _ in pairs(...) do end')) do
   rewritten[op] = ordinary[pc]
 end
 
+local function opcode_set(source)
+  local set = {}
+  for _, op in ipairs(opcodes(load(source)())) do
+    set[op] = true
+  end
+  set[opcodes(function() end)[1]] = nil -- the return
+  return set
+end
+
+local SETS_UPVALUE = opcode_set 'local u return function(v) u = v u = "" u = 1 u = nil end'
+local SETS_FIELD = opcode_set 'return function(t, v) t[v] = v t.k = v t[1] = v end'
+local MAKES_TABLE = opcode_set 'return function() local _, _ = {}, { 1 } end'
+
+--- Returns whether the function's own instructions assign to an outer variable, or to a table that it has not created.
+local function may_keep_state(code)
+  local is_new = {} -- by register
+  for pc = 1, util.funcinfo(code).bytecodes - 1 do
+    local one = instruction(code, pc)
+    local name = one.op == TGETS and util.funck(code, -one.c - 1) or one.op == GGET and util.funck(code, -one.d - 1)
+    if SETS_UPVALUE[one.op] or SETS_FIELD[one.op] and not is_new[one.b] or name == 'insert' or name == 'rawset' then
+      return true
+    end
+    is_new[one.a] = MAKES_TABLE[one.op] or SETS_FIELD[one.op] and is_new[one.a]
+  end
+  return false
+end
+
 --- @class bytecode.Use a value from outside the function. Its items are the keys that select a part: strings or uses
 --- @field upvalue? string
 --- @field module? string
@@ -79,10 +106,11 @@ end
 
 --- @param code function|userdata a function or a prototype
 --- @param identify fun(constant: any): integer gives equal constants the same number
---- @return { text: string, uses: bytecode.Use[], upvalues: table<string, integer> }
+--- @return { text: string, uses: bytecode.Use[], upvalues: table<string, integer>, may_keep_state: boolean }
 local function describe(code, identify)
   local info = util.funcinfo(code)
   local result, words = { uses = {}, upvalues = {} }, { info.params, tostring(info.isvararg) }
+  result.may_keep_state = may_keep_state(code)
   for index = 1, info.upvalues do
     result.upvalues[util.funcuvname(code, index - 1)] = index
   end
@@ -105,6 +133,7 @@ local function describe(code, identify)
       for _, use in ipairs(nested.uses) do
         inherit(result, use)
       end
+      result.may_keep_state = result.may_keep_state or nested.may_keep_state
       constant = nested.text
     end
     words[#words + 1] = tostring(identify(constant))

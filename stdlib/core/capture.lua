@@ -90,7 +90,7 @@ local function resolve(fn, code, use)
 end
 
 --- Returns the shape of a function, and passes its parts to `add`.
-local function open_function(fn, add)
+local function open_function(fn, add, seen)
   local info = util.funcinfo(fn)
   if not info.proto then
     return ('native %s %s'):format(tostring(info.ffid), tostring(info.addr))
@@ -100,6 +100,7 @@ local function open_function(fn, add)
     code = describe(fn, M.snapshot)
     code.shape, codes[info.proto] = 'function ' .. node(code.text), code
   end
+  seen.may_keep_state = seen.may_keep_state or code.may_keep_state and info.source:find '^@'
   for _, use in ipairs(code.uses) do
     if not use.is_any_library then
       local value, name = resolve(fn, code, use)
@@ -111,6 +112,34 @@ local function open_function(fn, add)
   return code.shape
 end
 
+--- Returns the table without the fields that do not count: the parameters that were not read, and the options with
+--- which a handle only reaches its target. A resume verifies that target instead.
+local function counted_fields(value, seen)
+  local counted = {}
+  if value == native.parameters and seen.reads then
+    for _, name in ipairs(seen.reads) do
+      counted[name] = value[name]
+    end
+    return counted
+  end
+  local class = getmetatable(value)
+  local ignored = builtin[class] and type(class) == 'table' and rawget(class, 'connection_options')
+  if not ignored then
+    return value
+  end
+  for key, field in pairs(value) do
+    counted[key] = field
+  end
+  counted.options = {}
+  for key, option in pairs(value.options) do
+    if not ignored[key] then
+      counted.options[key] = option
+    end
+  end
+  return counted
+end
+
+--- @param seen table the nodes of the visited tables and functions. Its string keys are those of snapshot_of_use
 local function visit(value, seen)
   local kind = type(value)
   if kind == 'string' then
@@ -129,9 +158,9 @@ local function visit(value, seen)
     parts[#parts + 1], parts[#parts + 2] = name, visit(part, seen)
   end
   if kind == 'function' then
-    shape[1] = open_function(value, add)
+    shape[1] = open_function(value, add, seen)
   elseif kind == 'table' then
-    for key, field in fields(value) do
+    for key, field in fields(counted_fields(value, seen)) do
       shape[#shape + 1] = visit(key, seen)
       add(field_name(key), field)
     end
@@ -148,6 +177,21 @@ end
 --- @return integer node
 function M.snapshot(value)
   return visit(value, {})
+end
+
+--- Takes a snapshot in which the table of parameters has only those that the function has read when it ran. Code that
+--- assigns to an outer variable or table may instead have found a value that an earlier step had cached there.
+--- @param fn any
+--- @param reads? string[]|false all parameters count without it
+--- @param earlier_reads? string[]|false also those of the earlier steps
+--- @return integer node
+function M.snapshot_of_use(fn, reads, earlier_reads)
+  local seen = { reads = reads }
+  local snapshot = visit(fn, seen)
+  if reads and seen.may_keep_state and seen[native.parameters] then
+    return visit(fn, { reads = earlier_reads })
+  end
+  return snapshot
 end
 
 --- Returns the marker of the first unknown value in `value`, or nil. A secret's value is unknown too.

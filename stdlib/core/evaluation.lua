@@ -102,7 +102,7 @@ local function step(name, options, fn, question)
   local path = native.path(scope, name)
   native.reach(path, item_path, options and options.renamed_from, fn, false, question)
   local status, value, is_pending = request(path, function()
-    return capture.snapshot(fn)
+    return capture.snapshot_of_use(fn, native.parameter_reads(path))
   end, fn)
   if is_pending then
     count_unknown_result()
@@ -138,7 +138,7 @@ end
 
 function host.fan_out(name, _, _, _, keys, items, fn, renamed_from, rollout)
   local loop = native.path(scope, name)
-  local results, tolerated, failure, shared = {}, {}, nil, nil
+  local results, tolerated, failure, shared = {}, {}, nil, {}
   local uses_item = fn and capture.has_parameters(fn)
   local outer_item = item_path
   native.reach(loop, item_path, renamed_from)
@@ -148,8 +148,10 @@ function host.fan_out(name, _, _, _, keys, items, fn, renamed_from, rollout)
     local old_key = type(renamed_from) == 'table' and renamed_from[index]
     native.reach(item_path, item_path, old_key or renamed_from ~= nil, fn or item)
     local status, value = request(item_path, function()
-      shared = fn and shared or capture.snapshot(fn or item)
-      return native.node('item', { '*', shared, 'item', capture.snapshot(uses_item and item) })
+      local own, earlier = native.parameter_reads(item_path)
+      local reads = table.concat(own or { '*' }, ' ') .. '/' .. table.concat(earlier or { '*' }, ' ')
+      shared[reads] = fn and shared[reads] or capture.snapshot_of_use(fn or item, own, earlier)
+      return native.node('item', { '*', shared[reads], 'item', capture.snapshot(uses_item and item) })
     end, fn or item, item, key)
     if status == 'failed' then
       failure = failure or value
@@ -159,7 +161,9 @@ function host.fan_out(name, _, _, _, keys, items, fn, renamed_from, rollout)
   end
   item_path = outer_item
   for _, path in ipairs(rollout and rollout.check and native.children(loop, false) or {}) do
-    request(path, function() return capture.snapshot(rollout.check) end, rollout.check, opaque())
+    request(path, function()
+      return capture.snapshot_of_use(rollout.check, native.parameter_reads(path))
+    end, rollout.check, opaque())
   end
   raising(not failure, failure)
   return results, rollout and tolerated
@@ -199,7 +203,8 @@ local function ordinal(name)
 end
 
 function host.setup(fn)
-  local status, value = native.setup(scope, ordinal 'setup' + 1, capture.snapshot(fn))
+  local snapshot = capture.snapshot_of_use(fn, native.parameter_reads())
+  local status, value = native.setup(scope, ordinal 'setup' + 1, snapshot)
   if status == 'ok' then
     return value
   end

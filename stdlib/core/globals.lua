@@ -671,7 +671,9 @@ G.random = host.random
 --- @return string
 G.uuid = host.uuid
 
---- Reads an environment variable and records its value, unless `env_file` supplies it.
+--- Reads an environment variable and records its value, unless `env_file` supplies it. A resume takes a corrected
+--- value, and asks about the finished steps that have used the old one. The recorded value stays if the variable is
+--- absent, or if a shell or a CI system sets it, such as USER or CI_JOB_ID.
 --- For secrets, use `secret` instead.
 --- Errors: RB1216 · RB1217
 --- ```lua

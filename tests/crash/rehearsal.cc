@@ -68,7 +68,7 @@ RunReport Rehearsal::session(const Cut& relative) {
   Cut cut = relative;
   cut.at += cut.counts_events() ? head() : 0;
   history_.push_back(cut.text());
-  ::setenv("CRASH_SESSION", std::to_string(++sessions_).c_str(), 1);
+  ::setenv("CI_JOB_ID", std::to_string(++sessions_).c_str(), 1);
   power_.restore();
   world_.begin_session(cut);
   last_ = drive_on(cut);

@@ -22,6 +22,8 @@
 #include "engine/journal/records/kinds.h"
 #include "engine/lua/calls/call_stack.h"
 #include "engine/step/replay/attempt_replay.h"
+#include "engine/step/values/value_tracker.h"
+#include "engine/step/values/variables.h"
 
 namespace runbook::lua {
 namespace {
@@ -109,6 +111,16 @@ void track_secrets(Session& session, const Scope& scope, const Json& options) {
     std::set<std::string> names;
     add_secret_parameters(session, options, names);
     session.inputs.add_secrets(*step, std::move(names));
+  }
+}
+
+void track_script_variables(Session& session, const Scope& scope, const Primitive& primitive,
+                            const Json& options) {
+  if (primitive.module->name == "process" && primitive.function->name == "sh" &&
+      !is_call_of_module(*scope.attempt)) {
+    for (const std::string& name : expanded_variables(options)) {
+      ValueTracker::of(session).add_inherited_variable(scope, name);
+    }
   }
 }
 
@@ -201,6 +213,7 @@ void track_inputs(lua_State* L, Session& session, const Scope& scope, const Prim
   if (effect == Effect::pure || session.settings.replay_only) {
     return;
   }
+  track_script_variables(session, scope, primitive, options);
   const Attempt& attempt = *scope.attempt;
   const bool is_command = runs_command_line(options);
   const bool uses_variables = is_command || !primitive.module->tools.empty();

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <optional>
 #include <utility>
 
 #include <lua.hpp>
@@ -18,10 +19,12 @@
 #include "engine/lua/globals/setup.h"
 #include "engine/lua/globals/targets.h"
 #include "engine/lua/lazy.h"
+#include "engine/lua/markers.h"
 #include "engine/lua/shown_value.h"
 #include "engine/lua/unknown.h"
 #include "engine/lua/values.h"
 #include "engine/step/dry_run.h"
+#include "engine/step/values/value_tracker.h"
 
 namespace runbook::lua {
 namespace {
@@ -76,6 +79,23 @@ Target of_recipe(Target target, const ChildRecipe* recipe) {
   return target;
 }
 
+/// Returns a function that records which parameters each step reads; empty if there are none.
+ViewObserver parameter_observer(Globals& globals, const RecipeTable& table) {
+  const Json declared = table.data.value("params", Json());
+  if (declared.empty()) {
+    return {};
+  }
+  ValueTracker& tracker = ValueTracker::of(globals.session);
+  tracker.watch_parameters();
+  return [&tracker, &scheduler = globals.scheduler, declared](const char* name) {
+    if (name == nullptr) {
+      tracker.add_parameter(scheduler.running_scope(), std::nullopt);
+    } else if (declared.contains(name)) {
+      tracker.add_parameter(scheduler.running_scope(), name);
+    }
+  };
+}
+
 // recipe { … }: the parameters, read-only.
 int global_recipe(Globals& globals, lua_State* L) {
   if (!lua_istable(L, 1)) {
@@ -107,9 +127,14 @@ int global_recipe(Globals& globals, lua_State* L) {
           parameters = co_await globals.hooks.recipe();
         }
         const auto shared = std::make_shared<const Json>(std::move(parameters));
-        const Scheduler::Push give = [shared](lua_State* state) {
+        const ViewObserver observer =
+            child == nullptr ? parameter_observer(globals, table) : ViewObserver();
+        const Scheduler::Push give = [shared, observer](lua_State* state) {
           push(state, *shared);
           push_read_only(state, -1, "parameter");
+          if (observer) {
+            observe_view(state, -1, observer);
+          }
           lua_remove(state, -2);
           return 1;
         };

@@ -7,6 +7,7 @@
 #include "engine/lua/source.h"
 #include "engine/lua/state.h"
 #include "engine/lua/values.h"
+#include "engine/step/values/value_tracker.h"
 
 namespace runbook::lua {
 namespace {
@@ -15,15 +16,21 @@ namespace {
 Task<Json> run_recipe_setup(Globals& globals, Ref function, Scope& scope) {
   lua_State* L = globals.scheduler.state().main();
   const bool is_nested = is_in_recipe_setup(L);
-  set_in_recipe_setup(L, true);
+  const auto set_inside = [&](bool is_inside) {
+    if (!is_nested) {
+      set_in_recipe_setup(L, is_inside);
+      ValueTracker::of(globals.session).set_in_setup(is_inside);
+    }
+  };
+  set_inside(true);
   Json result;
   try {
     result = co_await globals.look(std::move(function), scope);
   } catch (const Error&) {
-    set_in_recipe_setup(L, is_nested);
+    set_inside(false);
     throw;
   }
-  set_in_recipe_setup(L, is_nested);
+  set_inside(false);
   if (!is_nested) {
     end_setup_reads(L, globals.session, result);
   }

@@ -26,6 +26,7 @@
 #include "engine/lua/values.h"
 #include "engine/step/recorded_values.h"
 #include "engine/step/rotated_results.h"
+#include "engine/step/values/value_tracker.h"
 
 namespace runbook::lua {
 namespace {
@@ -127,7 +128,11 @@ int global_env(Globals& globals, lua_State* L) {
       follows_env_files(session.state(), *name) &&
       records::results_of("env").find(session.state(), scope.path, "=" + *name) == nullptr;
   const bool is_recording = scope.mode != Mode::look && !session.settings.replay_only;
+  ValueTracker& tracker = ValueTracker::of(session);
   const auto read = [&]() -> Json {
+    if (std::optional<Json> kept = follows_files ? std::nullopt : tracker.kept_variable(*name)) {
+      return std::move(*kept);
+    }
     const char* text = follows_files ? find_file_variable(*name) : find_variable(*name);
     refuse_secret_variable(*name, text, globals.hooks.root);
     if (text == nullptr && fallback.is_null()) {
@@ -149,6 +154,11 @@ int global_env(Globals& globals, lua_State* L) {
   if (!follows_files && !fallback.is_null() && !session.state().edits.empty() &&
       has_used_default()) {
     value = fallback;
+  }
+  if (!follows_files && scope.mode == Mode::look) {
+    tracker.add_inherited_variable(scope, *name);
+  } else if (!follows_files) {
+    value = tracker.corrected_variable(*name, value);
   }
   return globals.scheduler.at_once(L, [&](lua_State* state) {
     push(state, value);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -16,6 +17,7 @@
 #include "engine/journal/records/edited_values.h"
 #include "engine/journal/records/input_records.h"
 #include "engine/resume/code/step_comparison.h"
+#include "engine/step/values/variables.h"
 
 namespace runbook {
 namespace {
@@ -34,6 +36,13 @@ std::string changed_result_since(const RunState& state, const RunVersions& versi
     }
   }
   return {};
+}
+
+/// Names the first of the variables that --may-change does not cover; empty if there is none.
+std::string unconfirmed_variable(const RunState& state, const std::set<std::string>& changed) {
+  const auto found = std::ranges::find_if(
+      changed, [&state](const std::string& name) { return !is_allowed_variable(state, name); });
+  return found == changed.end() ? std::string() : kVariablePrefix + *found;
 }
 
 bool was_renamed_after_end(const std::map<std::string_view, Sequence>& renames,
@@ -57,6 +66,7 @@ void StepComparison::find_doubted_steps(ComparedSteps& result) {
     renames[path] = event;
   }
   const bool has_run_out = context_.has_run_out || context_.time_left.count() <= 0;
+  std::map<std::ptrdiff_t, std::string> variables;  // by session
   doubted_.clear();
   for (const std::string& path : result.unreached) {
     const StepState& step = *state_.find_step(path);
@@ -71,6 +81,12 @@ void StepComparison::find_doubted_steps(ComparedSteps& result) {
       change = has_run_out
                    ? changed_result_since(state_, context_.versions, history.current_at(step))
                    : "";
+      const auto [variable, is_new] = variables.try_emplace(session);
+      if (is_new) {
+        variable->second =
+            unconfirmed_variable(state_, variables_changed_since(history.current_at(step)));
+      }
+      change = variable->second.empty() ? change : variable->second;
     }
     if (!change.empty() && !was_renamed_after_end(renames, step) && step.state == State::ok &&
         step.kind != Kind::wait &&

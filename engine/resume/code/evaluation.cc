@@ -1,6 +1,8 @@
 #include "engine/resume/code/evaluation.h"
 
+#include <algorithm>
 #include <ctime>
+#include <optional>
 #include <utility>
 
 #include <lua.hpp>
@@ -21,8 +23,10 @@
 #include "engine/recipe/project.h"
 #include "engine/recipe/pure_primitives.h"
 #include "engine/resume/code/evaluated_values.h"
+#include "engine/resume/code/step_values.h"
 #include "engine/session/session_record.h"
 #include "engine/step/recorded_ends.h"
+#include "engine/step/values/variables.h"
 
 namespace runbook {
 namespace {
@@ -125,6 +129,7 @@ class EvaluationPass {
           {"result", lua::guarded<call<&EvaluationPass::result>>},
           {"children", lua::guarded<call<&EvaluationPass::children>>},
           {"recorded", lua::guarded<call<&EvaluationPass::recorded>>},
+          {"parameter_reads", lua::guarded<call<&EvaluationPass::parameter_reads>>},
           {"setup", lua::guarded<call<&EvaluationPass::setup>>},
           {"secret", lua::guarded<call<&EvaluationPass::secret>>},
           {"called_recipe", lua::guarded<call<&EvaluationPass::called_recipe>>},
@@ -286,7 +291,39 @@ class EvaluationPass {
   // recorded(scope, function, key): the value, and whether it was the default of `env`
   int recorded(lua_State* L) const {
     const std::string scope = present_path(L);
-    return push_evaluated_value(L, session_, scope, lua::text_at(L, 2), lua::text_at(L, 3));
+    const std::string key = lua::text_at(L, 3);
+    const bool is_present = recipe_.present_variables.contains(key.substr(1));
+    return push_evaluated_value(L, session_, scope, lua::text_at(L, 2), key,
+                                is_present ? session_.state().last : recipe_.results_at);
+  }
+
+  // parameter_reads(path?): the members of ParameterReads, as lists or false. No path: of `setup`
+  int parameter_reads(lua_State* L) {
+    if (!recipe_.scope.empty()) {
+      return 0;
+    }
+    if (!step_values_) {
+      step_values_.emplace(session_.state());
+    }
+    ParameterReads reads;
+    if (lua_isnoneornil(L, 1)) {
+      reads.own = reads.earlier = step_values_->parameters_of_setup();
+    } else if (const StepState* step = session_.state().find_step(present_path(L))) {
+      reads = step_values_->parameters_of(*step);
+    }
+    for (const ParameterReads::Names& names : {reads.own, reads.earlier}) {
+      lua::push(L, names ? Json(*names) : Json(false));
+    }
+    return 2;
+  }
+
+  /// The records do not tell which call of `setup` has used the variable.
+  bool has_changed_setup_variable() const {
+    const UsedValues used = records::kSetupValues.find(session_.state()).value_or(UsedValues());
+    return std::ranges::any_of(used.variables, [this](const std::string& name) {
+      return !recipe_.present_variables.contains(name) &&
+             has_inherited_change(session_, name, recipe_.results_at, recipe_.results_at);
+    });
   }
 
   /// Returns null if there is none. An edit may shift the positions of the calls.
@@ -311,7 +348,8 @@ class EvaluationPass {
     if (recipe_.current == nullptr) {
       value = lua::kept_setup_result(context_.parts.state.main(), scope, luaL_checkint(L, 2));
       result_.setups.push_back({scope, snapshot, value});
-    } else if (const Evaluation::Setup* equal = take_equal_setup(scope, snapshot)) {
+    } else if (const Evaluation::Setup* equal =
+                   has_changed_setup_variable() ? nullptr : take_equal_setup(scope, snapshot)) {
       value = equal->result;
     } else {
       result_.has_changed_setup = true;
@@ -363,6 +401,7 @@ class EvaluationPass {
   const Session& session_;
   std::set<std::string> unfinished_, changing_, called_;
   std::set<const Evaluation::Setup*> taken_setups_;
+  std::optional<StepValues> step_values_;
   SystemClock clock_;
   Loop loop_;  ///< never runs
   PurePrimitives pure_;

@@ -39,6 +39,8 @@ struct EvaluatedRecipe {
   const Evaluation* current = nullptr;
   Listing listing = Listing::none;
   bool has_old_library = false;  ///< a library of the run has been edited since this version
+  /// These environment variables have their present values, and not those at `results_at`.
+  std::set<std::string> present_variables{};
 };
 
 struct Evaluation {

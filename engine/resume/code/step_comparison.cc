@@ -14,6 +14,7 @@
 #include "engine/resume/code/inserted_steps.h"
 #include "engine/resume/code/same_code.h"
 #include "engine/step/replay/fixed_approvals.h"
+#include "engine/step/values/variables.h"
 
 namespace runbook {
 namespace {
@@ -81,6 +82,16 @@ bool is_recipe_of_run(const RunState& state, const std::string& file) {
   return file == state.created.recipe ||
          std::ranges::any_of(records::kChildCall.all(state),
                              [&file](const auto& call) { return call.value.file == file; });
+}
+
+std::set<std::string> allowed_variables(const RunState& state) {
+  std::set<std::string> names;
+  for (const auto& entry : records::kAllowedVariable.all(state)) {
+    if (is_allowed_variable(state, entry.first)) {
+      names.insert(entry.first);
+    }
+  }
+  return names;
 }
 
 /// A null value means that the parameter was not set.
@@ -193,6 +204,9 @@ void StepComparison::compare_baseline(const EvaluatedRecipe& earlier, std::size_
   const auto evaluate = [&](bool with_parameters, const Evaluation* current) {
     EvaluatedRecipe recipe = baseline(earlier, session, with_parameters);
     recipe.current = current;
+    if (!with_parameters) {
+      recipe.present_variables = allowed_variables(state_);
+    }
     return evaluate_recipe(context_, recipe);
   };
   Evaluation then = evaluate(true, &now);
@@ -294,6 +308,7 @@ ComparedSteps StepComparison::compare_with_baselines() {
     Evaluation now = recipe.wanted.empty() ? Evaluation() : evaluate_recipe(context_, recipe);
     for (const auto& [session, earlier] : steps_by_baseline(state_, recipe)) {
       compare_baseline(earlier, session, now, result);
+      name_changed_variables(baseline(earlier, session, true), now, result);
     }
     finished.insert(recipe.wanted.begin(), recipe.wanted.end());
     result.awaited.merge(now.awaited);
@@ -308,6 +323,7 @@ ComparedSteps StepComparison::compare_with_baselines() {
     }
     compare_order(recipe, now, result);
   }
+  find_variable_users(finished, result);
   find_doubted_steps(result);
   const auto differs = [](const auto& entry) { return !entry.second.differences.empty(); };
   if (!doubted_.empty() || std::ranges::any_of(result.findings, differs)) {

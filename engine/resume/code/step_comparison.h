@@ -74,6 +74,12 @@ class StepComparison {
   /// ones.
   Evaluation with_edited_calls(Evaluation caller, const std::set<std::string>& finished,
                                std::optional<std::size_t> session);
+  /// Returns the changed environment variables that the code outside finished steps reads.
+  std::set<std::string> variables_changed_since(Sequence event) const;
+  /// Replaces the differences that such a variable causes with its name.
+  void name_changed_variables(EvaluatedRecipe then, const Evaluation& now, ComparedSteps& result);
+  /// Adds the changed variables that were read or expanded inside these steps.
+  void find_variable_users(const std::set<std::string>& finished, ComparedSteps& result) const;
   void compare_order(EvaluatedRecipe recipe, const Evaluation& now, ComparedSteps& result);
 
   const RunState& state_;

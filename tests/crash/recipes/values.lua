@@ -2,7 +2,7 @@
 local world = require 'world'
 
 local id = uuid()
-local session = env 'CRASH_SESSION'
+local session = env 'CI_JOB_ID' -- differs in each session, but is no correction
 local coin = random(1, 1000000)
 local time = now 'start'
 
@@ -19,7 +19,7 @@ step('second', function()
   world.send('session#' .. session)
   world.send('coin#' .. coin)
   world.send('time#' .. time)
-  local inside = env 'CRASH_SESSION'
+  local inside = env 'CI_JOB_ID'
   world.send('inside#' .. inside)
   return uuid 'a' == uuid 'a' and now 'b' == now 'b'
 end)

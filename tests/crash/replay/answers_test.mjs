@@ -267,14 +267,12 @@ test('a resume that only reaches the same `fail` outside the steps suggests canc
 const RECORDED_FAILURES = {
   'a command with check = false': { body: `if process.sh { 'test -e online', check = false }.code ~= 0 then fail 'offline' end` },
   'a command of an idempotent step': { options: 'idempotent = true', body: `if not once('ls').text:find 'online' then fail 'offline' end` },
-  'an environment variable': { body: `if env('MODE', '') ~= 'online' then fail 'offline' end` },
   'the time': { body: `if now() then fail 'too early' end` },
 };
 
 for (const [name, situation] of Object.entries(RECORDED_FAILURES)) {
   test(`an attempt that fails on the record of ${name} offers --rerun`, async (t) => {
     const project = await failed(t, situation);
-    project.env.MODE = 'online';
     const { error, report } = await exits(project, 1, 'resume');
     assert.equal(error.detail?.replayed, true);
     assert.match(report, /--rerun s/);

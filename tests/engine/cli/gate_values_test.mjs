@@ -84,7 +84,7 @@ describe('the values of an approval', { concurrency: 2 }, () => {
     test(`a gate inside ${place} stops a resume in which setup changes its values`, async (t) => {
       const project = new Project(t, { AMOUNT: '10' });
       project.write('r.lua', `local p = setup(function()
-          return { amount = require('process').sh { 'echo $AMOUNT', reads = true }.text, other = require('process').sh { 'echo $$', reads = true }.text }
+          return { amount = require('process').sh { 'printenv AMOUNT', reads = true }.text, other = require('process').sh { 'echo $$', reads = true }.text }
         end)
         local amount = p.amount
         ${gate}

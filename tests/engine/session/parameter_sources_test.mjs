@@ -214,14 +214,14 @@ testIn(EVERYWHERE, 'run --continue finishes the earlier run with its values befo
   assert.deepEqual(project.lines('paid'), ['v1', 'v2']);
 });
 
-testIn(CHECKOUTS, 'run --continue keeps the value of env(), and starts no second run for a changed variable', async (t) => {
+testIn(CHECKOUTS, 'run --continue follows a corrected env(), and starts no second run for a changed variable', async (t) => {
   const project = await failed(t, { params: VARIABLE, env: { TAG: 'v1', BUILD: '-1' }, steps: `env('BUILD', '') ${LEDGER}` });
   await change(project, { env: { BUILD: '-2' } });
   await project.exits(1, 'run', 'r.lua', '--continue');
   await change(project, { script: 'touch online', env: { TAG: 'v2' } });
   assert.match(await project.exits(12, 'run', 'r.lua', '--continue'), /RB0108/);
   await project.exits(0, 'run', 'r.lua', '--continue', '--keep', 'tag');
-  assert.match(project.read('paid'), /^v1-\d\n$/);
+  assert.deepEqual(project.lines('paid'), ['v1-2']);
 });
 
 test('--once-for of a successful run ignores a changed variable', async (t) => {
