@@ -22,6 +22,7 @@
 #include "engine/step/replay/rollback_watch.h"
 #include "engine/step/retry_rules.h"
 #include "engine/step/step_events.h"
+#include "engine/step/values/value_tracker.h"
 #include "engine/step/waits.h"
 
 namespace runbook {
@@ -249,6 +250,7 @@ RawJson AttemptRunner::skip(const Attempt& attempt, const std::string& reason) c
     return record_result(session, path, number, nullptr);
   }
   RawJson none("null");
+  ValueTracker::of(session).end_step(*state.find_step(path));
   session.inputs.end_attempt(*state.find_step(path), State::skipped);
   session.journal.append(event::StepSkipped{.reason = reason, .actor = {}, .value = none}, path,
                          number);

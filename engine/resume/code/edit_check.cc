@@ -35,6 +35,8 @@
 #include "engine/step/replay/edited_code.h"
 #include "engine/step/replay/finished_work.h"
 #include "engine/step/replay/fixed_approvals.h"
+#include "engine/step/values/value_tracker.h"
+#include "engine/step/values/variables.h"
 
 namespace runbook {
 namespace {
@@ -134,6 +136,10 @@ std::string EditCheck::version_if_edited() {
       version["parameters"][name] = parameter.value;
     }
   }
+  if (Json variables = variables_version(session_); !variables.is_null()) {
+    is_edited = true;
+    version["variables"] = std::move(variables);
+  }
   return is_edited ? fingerprint(version) : std::string();
 }
 
@@ -148,6 +154,7 @@ Task<RunVersions> EditCheck::read_versions() {
 
 Task<void> EditCheck::compare() {
   co_await record_rewound_rollbacks(session_);
+  ValueTracker::of(session_).record_changed_variables();
   const RunState& state = session_.state();
   RunVersions versions;
   bool is_due = false;
@@ -321,6 +328,7 @@ bool EditCheck::record_warning(const std::string& text) {
 }
 
 void EditCheck::warn() {
+  ValueTracker::of(session_).apply_corrections();
   const Sentence warning = summary();
   if (const std::string text = sentence_text(warning);
       record_warning(text) && notices_.insert(text).second) {

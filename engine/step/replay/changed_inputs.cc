@@ -25,6 +25,7 @@
 #include "engine/journal/records/replay_warning.h"
 #include "engine/journal/signed_nonce.h"
 #include "engine/step/replay/old_commits.h"
+#include "engine/step/values/variables.h"
 
 namespace runbook {
 namespace {
@@ -298,6 +299,10 @@ void check_inputs_of_kept_call(Session& session, const Attempt& attempt, const C
       facts.push_back(fmt::format("{} has changed since the finished {} used it",
                                   one_line(files.front()), call.primitive));
     }
+  }
+  if (const std::string name = changed_variable_of_call(session, call, accepted); !name.empty()) {
+    facts.push_back(fmt::format("{}{} has changed since the finished {} used it", kVariablePrefix,
+                                name, call.primitive));
   }
   // The only way to apply an insertion to a payment would be to pay twice.
   const InputHistory::Steps inserted =
