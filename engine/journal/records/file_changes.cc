@@ -34,10 +34,16 @@ bool has_listed_file(const CommandReads& reads, const std::string& file, const F
                             : reads.has_listed(parent_path(file)));
 }
 
+/// A directory that is an input gets an editor's file without any step having opened it.
+bool is_new_incidental_file(const std::string& file, const FileChange& change, Sequence seen) {
+  return is_incidental_file(file) && file_version_at(change, seen).empty();
+}
+
 /// Returns how calls that ended at `seen` depend on the change, as an entry without steps.
 std::optional<InputChange> dependence_on_file(const StepUsage& usage, const std::string& file,
                                               const FileChange& change, Sequence seen) {
-  if (!has_changed_since(change, seen) || (usage.accepts_untracked && !change.is_tracked)) {
+  if (!has_changed_since(change, seen) || (usage.accepts_untracked && !change.is_tracked) ||
+      is_new_incidental_file(file, change, seen)) {
     return std::nullopt;
   }
   const bool is_new = file_version_at(change, seen).empty();
@@ -51,6 +57,9 @@ std::optional<InputChange> dependence_on_file(const StepUsage& usage, const std:
                   (!change.link_target.empty() && reads.has_read_under(change.link_target)))) {
     return InputChange{.cause = ChangeCause::read, .file = file};
   }
+  if (is_incidental_file(file)) {
+    return std::nullopt;
+  }
   const auto is_own = [&reads](const std::string& one) { return reads.patterns.contains(one); };
   const bool changes_names = is_new != latest_version(change).empty();
   if ((changes_names && std::ranges::any_of(change.patterns, is_own)) ||
@@ -60,9 +69,10 @@ std::optional<InputChange> dependence_on_file(const StepUsage& usage, const std:
   return std::nullopt;
 }
 
-bool is_outdated_gate(const RunState& state, const StepState& gate, const FileChange& change) {
+bool is_outdated_gate(const RunState& state, const StepState& gate, const std::string& file,
+ const FileChange& change) {
   const Sequence accepted = records::kChangesAccepted.find(state, gate.path).value_or(0);
-  return change.is_tracked &&
+  return change.is_tracked && !is_incidental_file(file) &&
          has_changed_since(change, std::max(state.questions.at(gate.path).opened, accepted));
 }
 
@@ -102,6 +112,17 @@ void from_json(const Json& json, BaselineRecord& record) {
   json.at("commit").get_to(record.commit);
   json.at("modified").get_to(record.modified);
   record.has_baseline = json.value("baseline", false);
+}
+
+bool is_incidental_file(std::string_view name) {
+  const std::string_view base = last_segment(name);
+  const std::string_view stem = name.substr(0, name.find('.'));
+  const bool is_document =
+      base == name && (stem == "README" || stem == "TODO" || stem == "CONTRIBUTING");
+  const bool is_swap_file =
+      base.starts_with('.') && (base.ends_with(".swp") || base.ends_with(".swo"));
+  return is_document || is_swap_file || base.ends_with('~') || base.starts_with(".#") ||
+         (base.starts_with('#') && base.ends_with('#')) || base == ".DS_Store";
 }
 
 Sequence last_step_event(const RunState& state) {
@@ -147,7 +168,8 @@ std::vector<InputChange> FileUsers::find(const std::string& file, const FileChan
   };
   const auto is_outdated = [&](const StepState& step) {
     const StepUsage* usage = history_.usage_of(step);
-    return has_changed_since(change, history_.current_at(step)) &&
+    const Sequence seen = history_.current_at(step);
+    return has_changed_since(change, seen) && !is_new_incidental_file(file, change, seen) &&
            (change.is_tracked || usage == nullptr || !usage->accepts_untracked);
   };
   for (const auto& [usage, steps] : history_.steps_with_files()) {
@@ -173,7 +195,7 @@ std::vector<InputChange> FileUsers::find(const std::string& file, const FileChan
     }
   }
   for (const StepState* gate : gates_) {
-    if (is_outdated_gate(state_, *gate, change)) {
+    if (is_outdated_gate(state_, *gate, file, change)) {
       add(InputChange{.cause = ChangeCause::approved, .file = file}, gate);
     }
   }
@@ -212,7 +234,7 @@ std::vector<std::string> changed_files_of_call(const RunState& state, const Step
 std::vector<std::string> changed_files_of_gate(const RunState& state, const StepState& gate) {
   std::vector<std::string> files;
   for (const auto& [file, change] : records::kFileChange.all(state)) {
-    if (is_outdated_gate(state, gate, change)) {
+    if (is_outdated_gate(state, gate, file, change)) {
       files.push_back(file);
     }
   }

@@ -5,6 +5,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "engine/journal/records/input_changes.h"
@@ -55,6 +56,9 @@ inline constexpr ScopedRecord<StepUsage> kCallFiles{"later sources", "call files
 
 }  // namespace records
 
+/// Returns whether a change of this project file counts only for the steps that have opened it: the
+/// root's README, TODO and CONTRIBUTING, and the files that editors leave anywhere.
+bool is_incidental_file(std::string_view name);
 /// Returns the last event at which a step started or ended, even if it was discarded since.
 Sequence last_step_event(const RunState& state);
 /// Returns whether a step that is a gate has shown its question, outside a handler.

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <filesystem>
 #include <set>
 #include <string_view>
 #include <vector>
@@ -13,6 +14,9 @@
 #include "engine/advice/run_warnings.h"
 #include "engine/base/advice_text.h"
 #include "engine/base/path.h"
+#include "engine/files/git/git_refs.h"
+#include "engine/files/git/tracked_files.h"
+#include "engine/io/process/git_query.h"
 #include "engine/journal/locations/left_files.h"
 #include "engine/journal/records/file_changes.h"
 #include "engine/journal/records/input_changes.h"
@@ -27,23 +31,56 @@
 namespace runbook {
 namespace {
 
-/// The sessions from which the run's own calls do not lead to `head`, and their commits.
+/// Returns whether a change of this project file since `old_commit` outdates the steps that have
+/// used that commit.
+bool is_relevant_change(const std::string& /*old_commit*/, const std::string& file) {
+  return !is_incidental_file(file);
+}
+
+/// Returns false if Git cannot compare the commits, or if no file differs: then the history itself
+/// was corrected, as by an amended message.
+bool has_only_irrelevant_changes(const std::filesystem::path& root, const std::string& old_commit,
+                                 const std::string& new_commit) {
+  const std::filesystem::path top = git_work_tree(root);
+  if (top.empty() || commit_or_empty(old_commit).empty() || commit_or_empty(new_commit).empty()) {
+    return false;
+  }
+  const std::optional<ProcessResult> difference =
+      run_git(top, {"diff-tree", "-r", "-z", "--name-only", "--no-renames",
+                    "--ignore-submodules=none", old_commit, new_commit});
+  if (!difference || difference->exit != 0 || difference->truncated || difference->out.empty()) {
+    return false;
+  }
+  for (std::string_view paths = difference->out; !paths.empty();) {
+    const std::string path(take_git_field(paths, '\0'));
+    if (is_relevant_change(old_commit, name_from_root(root, top, path))) {
+      return false;
+    }
+  }
+  return true;
+}
+
+/// The sessions from which neither the run's own calls nor irrelevant changes lead to `head`, and
+/// their commits.
 class SupersededCommits {
  public:
   SupersededCommits(const RunState& state, const std::vector<RecordedCommand>& sessions,
-                    const std::string& head)
+                    const std::filesystem::path& root, const std::string& head)
       : state_(state) {
     auto own_moves = recorded_heads(state);
     std::set<std::string> current{head};
+    std::string next = head;  // at which the earliest current session so far has started
     const auto is_current = [&current](const std::string& id) { return current.contains(id); };
     for (auto number = static_cast<std::uint32_t>(sessions.size()); number > 0; --number) {
       const RecordedCommand& session = sessions[number - 1];
       std::vector<std::string>& visited = own_moves[number];
       if (!session.first_commit.empty()) {
-        visited.push_back(session.first_commit);
+        visited.insert(visited.begin(), session.first_commit);
       }
-      if (std::ranges::any_of(visited, is_current)) {
+      if (std::ranges::any_of(visited, is_current) ||
+          (!visited.empty() && has_only_irrelevant_changes(root, visited.back(), next))) {
         current.insert(visited.begin(), visited.end());
+        next = visited.front();
       } else {
         sessions_.insert(number);
         commits_.insert(visited.begin(), visited.end());
@@ -156,7 +193,7 @@ std::optional<OldCommit> find_old_commit(Store& store, const RunState& state,
   if (head.empty()) {
     return std::nullopt;
   }
-  const SupersededCommits superseded(state, recorded_commands(store, options.run, state), head);
+  const SupersededCommits superseded(state, recorded_commands(store, options.run, state), options.root, head);
   for (const StepState& step : state.steps) {
     const std::string commit =
         step.is_moved || is_ending(step.path) ? "" : superseded.named_by(step);
@@ -173,7 +210,7 @@ std::vector<OldCommit> find_old_git_uses(Store& store, const RunState& state,
   if (head.empty()) {
     return {};
   }
-  const SupersededCommits superseded(state, recorded_commands(store, options.run, state), head);
+  const SupersededCommits superseded(state, recorded_commands(store, options.run, state), options.root, head);
   const InputHistory history(state);
   const auto tags = outdated_tags(state, options.root);
   const auto has_old_tag = [&](const std::string& step) {
