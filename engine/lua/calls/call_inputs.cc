@@ -1,11 +1,13 @@
 #include "engine/lua/calls/call_inputs.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <functional>
 #include <iterator>
 #include <set>
 #include <string>
 #include <string_view>
+#include <system_error>
 #include <utility>
 #include <vector>
 
@@ -15,6 +17,7 @@
 #include "engine/base/log.h"
 #include "engine/base/path.h"
 #include "engine/base/secrets/secret_parts.h"
+#include "engine/files/git/git_command_line.h"
 #include "engine/files/git/tracked_files.h"
 #include "engine/files/inputs/read_watch.h"
 #include "engine/files/inputs/setup_reads.h"
@@ -119,6 +122,19 @@ bool is_git_command(Call& call) {
 
 bool runs_command_line(const Json& options) {
   return options.contains("argv") || options.contains("script");
+}
+
+/// In another repository, `git pull` may copy this checkout's commit.
+bool exports_nothing(Call& call) {
+  const std::vector<std::string> words =
+      call.has("script") ? simple_command_words(call.text("script"))
+                         : call.options().value("argv", std::vector<std::string>());
+  const std::filesystem::path& root = call.host().root;
+  std::error_code no_checkout;
+  return is_git_without_export(words) && !call.has("stdout_file") &&
+         std::filesystem::equivalent(
+             git_work_tree((root / call.text_or("cwd", "")).lexically_normal()),
+             git_work_tree(root), no_checkout);
 }
 
 bool is_observable(const Session& session, Call& call) {
@@ -308,7 +324,13 @@ void end_setup_reads(lua_State* L, Session& session, const Json& result) {
   record_setup_reads(session.journal, session.vault, files, result);
 }
 
-CommandReads counted_reads(const Scope& scope, CommandReads reads) {
+CommandReads counted_reads(const Scope& scope, Call& call, CommandReads reads) {
+  if (exports_nothing(call)) {
+    if (!call.flag("reads")) {  // a declared check for a clean checkout keeps its files
+      return {};
+    }
+    reads.has_opened_head = false;
+  }
   if (is_call_of_module(*scope.attempt)) {
     return {.has_opened_head = reads.has_opened_head};
   }

@@ -24,8 +24,9 @@ void track_env_files(lua_State* L, Session& session, const Scope& scope);
 /// Returns the step for which the reads of this call's command count; null if they count for none.
 /// A module's command has begin_tool_reads() instead, and a command with `keep` reads credentials.
 const StepState* observed_step(const Session& session, const Scope* scope, Call& call);
-/// Returns those reads. Of a module's Git command, only whether it has opened HEAD counts.
-CommandReads counted_reads(const Scope& scope, CommandReads reads);
+/// Returns those reads. Of a module's Git command, only whether it has opened HEAD counts. A plain
+/// Git command that exports nothing has not used HEAD, and has files only if it declares `reads`.
+CommandReads counted_reads(const Scope& scope, Call& call, CommandReads reads);
 
 /// Observes a module's call that has a side effect, and may run a tool. Returns null if its reads
 /// do not count.
