@@ -19,7 +19,7 @@ runbook_library(runbook_base HOT
     secrets/protected_values.cc json_exchange.cc formats/csv.cc fs/text_file.cc
   COLD_SOURCES secrets/credential_masker.cc secrets/credential_fields.cc secrets/secret_name.cc fs/file_replacement.cc
     tick_key.cc advice_text.cc prompt_keys.cc command_text.cc default_hints.cc error_pages.cc fs/file_lock.cc ci_job.cc text/first_line.cc numbers/git_blob.cc identity.cc
-    fs/installed.cc fs/local_path.cc library_error.cc log.cc fs/memory_file.cc fs/network_filesystem.cc shared_lease.cc
+    fs/installed.cc fs/local_path.cc library_error.cc log.cc fs/memory_file.cc fs/network_filesystem.cc fs/own_reads.cc shared_lease.cc
     state_keys.cc text/suggestion.cc text/synonyms.cc fs/temporary_directory.cc url.cc text/value_outline.cc version_range.cc
     parse_budget.cc formats/yaml_input.cc
     text/markdown_text.cc text/ansi_c_quoting.cc

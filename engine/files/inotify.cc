@@ -11,6 +11,8 @@
 #include <cstring>
 #include <utility>
 
+#include "engine/base/path.h"
+
 namespace runbook {
 namespace {
 
@@ -58,6 +60,38 @@ int Inotify::add(const std::filesystem::path& root, const std::string& directory
   return directories_.try_emplace(watch, directory).first->second == directory ? 0 : EEXIST;
 }
 
+int Inotify::add_link(const std::filesystem::path& root, const std::string& link,
+                      std::uint32_t events) {
+  const int watch =
+      ::inotify_add_watch(descriptor_.get(), (root / link).c_str(), events | IN_MASK_ADD);
+  if (watch < 0) {
+    return errno;
+  }
+  directories_[watch] = link;
+  return 0;
+}
+
+bool Inotify::rename(std::string_view from, const std::string& to) {
+  bool has_renamed = false;
+  for (auto& [watch, name] : directories_) {
+    if (is_under(name, from)) {
+      name.replace(0, from.size(), to);
+      has_renamed = true;
+    }
+  }
+  return has_renamed;
+}
+
+void Inotify::remove(std::string_view directory) {
+  std::erase_if(directories_, [&](const auto& watched) {
+    const bool is_removed = is_under(watched.second, directory);
+    if (is_removed) {
+      ::inotify_rm_watch(descriptor_.get(), watched.first);
+    }
+    return is_removed;
+  });
+}
+
 bool Inotify::read(const std::function<void(const Event&)>& receive) {
   bool is_complete = true;
   std::array<char, 4096> buffer{};
@@ -67,7 +101,11 @@ bool Inotify::read(const std::function<void(const Event&)>& receive) {
       std::memcpy(&event, &buffer[at], sizeof event);
       is_complete = is_complete && (event.mask & IN_Q_OVERFLOW) == 0;
       if (const auto watched = directories_.find(event.wd); watched != directories_.end()) {
-        receive({event.mask, watched->second, event.len == 0 ? "" : &buffer[at + sizeof event]});
+        receive({event.mask, watched->second, event.len == 0 ? "" : &buffer[at + sizeof event],
+                 event.cookie});
+      }
+      if ((event.mask & IN_IGNORED) != 0) {
+        directories_.erase(event.wd);
       }
     }
   }

@@ -1,6 +1,7 @@
 #pragma once
 // An inotify instance that watches directories by name.
 
+#include <cstddef>
 #include <cstdint>
 #include <filesystem>
 #include <functional>
@@ -17,7 +18,8 @@ class Inotify {
   struct Event {
     std::uint32_t mask = 0;
     std::string_view directory;
-    std::string_view entry;  ///< empty if the event is about the directory itself
+    std::string_view entry;    ///< empty if the event is about the directory itself
+    std::uint32_t cookie = 0;  ///< the same for both events of a rename
   };
 
   Inotify();
@@ -31,6 +33,14 @@ class Inotify {
   /// Watches `root / directory`. Returns 0 or an errno value: EEXIST if the same directory is
   /// already watched under another name.
   int add(const std::filesystem::path& root, const std::string& directory, std::uint32_t events);
+  /// Watches the target of a link, which may be a file, under the name of the link. Returns
+  /// likewise.
+  int add_link(const std::filesystem::path& root, const std::string& link, std::uint32_t events);
+  /// Changes the names of a directory's watch and those below it. Returns false if there are none.
+  bool rename(std::string_view from, const std::string& to);
+  /// Removes the watches of a directory and those below it.
+  void remove(std::string_view directory);
+  std::size_t size() const { return directories_.size(); }
   /// Ignores the events of all directories until they are added again.
   void forget_directories() { directories_.clear(); }
   /// Passes on the queued events. Returns false if the queue has overflowed.

@@ -127,23 +127,6 @@ std::shared_ptr<const GitIndex> shared_git_index(const std::filesystem::path& ro
   return latest.index;
 }
 
-std::set<std::string> list_tracked_directories(const std::filesystem::path& root) {
-  LatestIndex& latest = latest_index();
-  if (const std::lock_guard lock(latest.mutex); latest.is_current(root)) {
-    return latest.index->directories;
-  }
-  std::set<std::string> directories{""};
-  ListingStamps unused;
-  std::string previous;  // the index is sorted, so most files share the previous file's directory
-  visit_index(root, "", "--", unused, [&](const std::string& name, const IndexEntry& /*entry*/) {
-    if (const std::string_view directory = parent_path(name); directory != previous) {
-      add_with_parents(directories, directory);
-      previous = directory;
-    }
-  });
-  return directories;
-}
-
 std::set<std::string> list_modified_files(const std::filesystem::path& root) {
   std::set<std::string> names;
   ListingStamps unused;

@@ -50,8 +50,6 @@ struct GitIndex {
 
 /// Never returns null. The index has no files outside a checkout, or without git.
 std::shared_ptr<const GitIndex> shared_git_index(const std::filesystem::path& root);
-/// Returns GitIndex::directories, which is faster than listing the files.
-std::set<std::string> list_tracked_directories(const std::filesystem::path& root);
 /// Lets Git compare all files with the index. Returns those that differ, or that it skips.
 std::set<std::string> list_modified_files(const std::filesystem::path& root);
 

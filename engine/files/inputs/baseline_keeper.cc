@@ -150,11 +150,10 @@ Checkout BaselineKeeper::open_checkout() const {
 BaselineKeeper::Notes BaselineKeeper::compare(bool is_paused) {
   const InputHistory history(journal_.state());
   const UsedFiles used(journal_.state(), history, vault_, project_);
-  Notes notes = unobserved_step_notes(history);
+  Notes notes;
   try {
     if (!used.empty()) {
-      const Notes more = compare_files(history, used, is_paused);
-      notes.insert(notes.end(), more.begin(), more.end());
+      notes = compare_files(history, used, is_paused);
     }
   } catch (const Error& error) {
     notes.push_back("cannot compare the files that finished steps have used: " + error.message);
@@ -222,7 +221,7 @@ BaselineKeeper::Notes BaselineKeeper::take() {
   const RunState& state = journal_.state();
   const InputHistory history(state);
   const UsedFiles used(state, history, vault_, project_);
-  Notes notes = unobserved_step_notes(history);
+  Notes notes;
   record_ = {};
   if (used.empty()) {
     return notes;

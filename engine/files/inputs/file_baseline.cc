@@ -16,6 +16,7 @@
 #include "engine/base/json.h"
 #include "engine/base/log.h"
 #include "engine/files/inputs/exempt_files.h"
+#include "engine/files/inputs/source_directories.h"
 
 namespace runbook {
 namespace {
@@ -35,6 +36,7 @@ class BaselineScan {
                 .is_tracked = is_tracked,
                 .is_secret = known != nullptr && known->is_secret,
                 .is_open = !is_tracked && S_ISREG(status.st_mode) && is_open(name),
+                .may_be_read = use.may_be_read,
                 .replaced = known == nullptr ? "" : known->replaced};
     // A link that a step has read through may now lead to a file that no step has read.
     if (!use.needs_content(is_tracked) && !S_ISLNK(status.st_mode)) {
@@ -45,13 +47,17 @@ class BaselineScan {
       file.change_time = std::max(file.change_time, change_time(*log));
       file.is_settled = false;  // the log may be removed without a change of the database
     }
+    if (S_ISLNK(status.st_mode) && was_read_outside(name, use)) {
+      file.change_time = std::max(file.change_time, change_time(followed_status(root_, name)));
+    }
     const bool is_same = !log && known != nullptr && known->is_settled && !known->content.empty() &&
                          known->change_time == file.change_time && known->inode == file.inode;
     file.content = is_same ? known->content : read_content(name, status, use);
     if (log) {
       file.content += hash(root_ / (name + kLogSuffix), *log);
     }
-    file.is_secret = file.is_secret || (use.is_opened() && is_secret_file(vault_, root_ / name));
+    const bool may_be_secret = use.is_opened() || (use.may_be_read && !is_tracked);
+    file.is_secret = file.is_secret || (may_be_secret && is_secret_file(vault_, root_ / name));
     return file;
   }
 
@@ -70,12 +76,17 @@ class BaselineScan {
     return S_ISREG(log.st_mode) && log.st_size > 0 ? std::optional(log) : std::nullopt;
   }
 
+  /// The read of a link's target outside the checkout is recorded under the name of the link.
+  bool was_read_outside(const std::string& name, const FileUse& use) const {
+    return use.is_read && leads_out_of_checkout(root_, name);
+  }
+
   std::string read_content(const std::string& name, const struct stat& status, const FileUse& use) {
     if (S_ISLNK(status.st_mode)) {
       std::error_code absent;
       const std::filesystem::path target = std::filesystem::canonical(root_ / name, absent);
-      const bool is_followed =
-          !use.inputs.empty() && std::filesystem::is_regular_file(target, absent);
+      const bool is_followed = (!use.inputs.empty() || was_read_outside(name, use)) &&
+                               std::filesystem::is_regular_file(target, absent);
       return read_source_version(root_ / name) +
              (is_followed ? hash(target, used_file_status(root_, target)) : "");
     }
@@ -120,8 +131,9 @@ class BaselineScan {
 
 }  // namespace
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(FileId, content, size, inode, change_time, is_settled,
-                                   is_tracked, is_secret, is_open, link_target, replaced)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(FileId, content, size, inode, change_time,
+                                                is_settled, is_tracked, is_secret, is_open,
+                                                may_be_read, link_target, replaced)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Baseline, sequence, time, files)
 
 const FileId* Baseline::find(const std::string& name) const {

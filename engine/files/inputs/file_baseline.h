@@ -24,6 +24,7 @@ struct FileId {
   bool is_tracked = false;
   bool is_secret = false;     ///< see is_secret_file()
   bool is_open = false;       ///< it is untracked, and among find_written_files()
+  bool may_be_read = false;   ///< as in FileUse
   std::string link_target{};  ///< see UsedFiles::find_links()
   std::string replaced{};     ///< of a file that a step has written: its earlier content, if known
 };

@@ -101,15 +101,18 @@ void FileComparison::compare_file(const std::string& name, const FileId* old, co
   std::string present = content_of(now);
   bool matters = use.needs_content(is_tracked) || !use.patterns.empty();
   if (old == nullptr) {
-    change.counts_in_listing = is_tracked || (use.is_listed && counts_as_new(name, before));
+    change.counts_in_listing =
+        is_tracked || use.may_be_read || (use.is_listed && counts_as_new(name, before));
     // The baseline has the entries of directories, but not every file that Git has begun to track.
     matters = !use.inputs.empty() || !use.patterns.empty() ||
               (use.is_listed && change.counts_in_listing) ||
-              (use.is_approved && now->change_time >= before.time);
+              ((use.is_approved || use.may_be_read) && now->change_time >= before.time);
   } else {
     change.link_target = old->link_target;
     change.is_lost = use.is_written && (now == nullptr || present == old->replaced);
-    matters = matters || change.is_lost || !change.link_target.empty();
+    const bool may_have_been_read = now == nullptr && old->may_be_read;  // Git no longer lists it
+    change.counts_in_listing = change.counts_in_listing || may_have_been_read;
+    matters = matters || change.is_lost || may_have_been_read || !change.link_target.empty();
     if (earlier == present) {  // a filter of Git has changed the size
       earlier += std::to_string(old->size);
       present += std::to_string(now->size);
@@ -284,7 +287,7 @@ FileChange FileComparison::describe(const std::string& name, bool is_tracked) co
   return {.inputs = std::move(use.inputs),
           .patterns = std::move(use.patterns),
           .is_tracked = is_tracked,
-          .counts_in_listing = is_tracked || (known && known->counts_in_listing),
+          .counts_in_listing = is_tracked || use.may_be_read || (known && known->counts_in_listing),
           .was_opened = all_reads_.has_read(name)};
 }
 

@@ -158,12 +158,11 @@ void InputTracker::add_reads(const StepState& step, CommandReads reads) {
     }
   }
   for (CommandReads::Names* names : {&reads.files, &reads.listings, &reads.patterns}) {
-    if (std::erase_if(*names, [](const std::string& name) { return !is_utf8(name); }) > 0) {
-      reads.problem = "a name is not valid UTF-8";
-    }
-    std::erase_if(*names, [this](const std::string& name) { return vault_.is_masked_in(name); });
+    std::erase_if(*names, [this](const std::string& name) {
+      return !is_utf8(name) || vault_.is_masked_in(name);
+    });
   }
-  if (reads.empty() && reads.problem.empty()) {
+  if (reads.empty()) {
     return;
   }
   if (call != once_calls_.end()) {

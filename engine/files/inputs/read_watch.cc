@@ -2,12 +2,9 @@
 
 #include <sys/inotify.h>
 
-#include <algorithm>
-#include <cerrno>
 #include <cstddef>
 #include <ctime>
 #include <fstream>
-#include <set>
 #include <string_view>
 #include <system_error>
 #include <tuple>
@@ -17,13 +14,15 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>
 
-#include "engine/base/fs/change_stamp.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/fs/own_reads.h"
 #include "engine/base/path.h"
 #include "engine/files/git/git_refs.h"
-#include "engine/files/git/git_work.h"
 #include "engine/files/git/tracked_files.h"
 #include "engine/files/inotify.h"
+#include "engine/files/inputs/announced_reads.h"
 #include "engine/files/inputs/source_directories.h"
+#include "engine/files/inputs/source_watches.h"
 
 namespace runbook {
 namespace {
@@ -49,6 +48,27 @@ bool is_git_status_running(const std::filesystem::path& top) {
   return false;
 }
 
+std::filesystem::path state_directory_of(const std::filesystem::path& run_folder) {
+  const std::filesystem::path runs = run_folder.parent_path();
+  return runs.filename() == "runs" ? runs.parent_path() : "";
+}
+
+/// The watch of a link to a file reports no entry.
+std::string name_of(const Inotify::Event& event) {
+  return event.entry.empty() ? std::string(event.directory)
+                             : join_path(event.directory, event.entry);
+}
+
+/// Returns the file that the event stands for. Python opens `__pycache__/a.TAG.pyc` instead of
+/// `a.py` while that is unchanged.
+std::string source_of(const Inotify::Event& event) {
+  if (last_segment(event.directory) != kPythonCache || !event.entry.ends_with(".pyc")) {
+    return name_of(event);
+  }
+  return join_path(parent_path(event.directory), event.entry.substr(0, event.entry.find('.'))) +
+         ".py";
+}
+
 }  // namespace
 
 class ReadWatch::Watch {
@@ -58,15 +78,15 @@ class ReadWatch::Watch {
       : root_(std::move(root)),
         run_directory_(run_folder.lexically_relative(root_)),
         scans_(scans),
-        refs_(root_),
+        announcements_(request_announcements(state_directory_of(run_folder))),
+        sources_(inotify_, root_, run_directory_, state_directory_of(run_folder)),
         readable_(loop.context()) {
-    if (inotify_.descriptor() < 0) {
-      problem_ = "inotify is not available (see fs.inotify.max_user_instances)";
-      return;
+    constexpr std::size_t kQuicklyScannedDirectories = 100;
+    if (inotify_.descriptor() >= 0) {
+      readable_.assign(inotify_.descriptor());
     }
-    readable_.assign(inotify_.descriptor());
-    head_ = refs_.resolve("HEAD");
-    watch_checkout();
+    sources_.update();
+    may_git_scan_ = inotify_.size() > kQuicklyScannedDirectories && !git_work_tree(root_).empty();
   }
   ~Watch() { readable_.release(); }
   Watch(const Watch&) = delete;
@@ -74,12 +94,12 @@ class ReadWatch::Watch {
 
   std::shared_ptr<CommandReads> begin_command() {
     drain();
-    if (running_.empty() && problem_.empty()) {
-      restore_watches();
-      drain();  // it may have opened HEAD
+    if (sources_.is_current() || running_.empty()) {
+      sources_.update();
+      drain();  // it has opened the files that name Git's directories
     }
     auto reads = std::make_shared<CommandReads>();
-    reads->problem = problem_;
+    reads->problem = sources_.is_current() ? sources_.problem() : kOverflow;
     // Git opens the index first, so a scan that began earlier gives this command no other sign.
     if (std::exchange(may_git_scan_, false)) {
       may_git_scan_ = is_git_status_running(git_work_tree(root_));
@@ -95,12 +115,9 @@ class ReadWatch::Watch {
   }
 
   void drain() {
-    std::erase_if(running_, [](const auto& reads) { return reads.expired(); });
-    const bool is_complete = inotify_.read([this](const Inotify::Event& event) { receive(event); });
-    if (!is_complete) {
-      for (const std::weak_ptr<CommandReads>& reads : running_) {
-        reads.lock()->problem = "the inotify queue overflowed (see fs.inotify.max_queued_events)";
-      }
+    read_events();
+    for (const AnnouncedReads::Read& read : announced_.take_withheld()) {
+      receive_read({read.mask, read.directory, read.entry});
     }
   }
 
@@ -116,63 +133,18 @@ class ReadWatch::Watch {
   int store_reads() const { return store_reads_; }
 
  private:
-  /// Names the watch of each directory with an index. No directory of the project has this name.
-  static constexpr const char* kGitDirectory = ".";
-  static constexpr const char* kOwnGitDirectory = "./";  ///< the one with the checkout's HEAD
+  static constexpr const char* kOverflow =
+      "the inotify queue overflowed (see fs.inotify.max_queued_events)";
 
-  void watch_checkout() {
-    constexpr std::size_t kQuicklyScannedDirectories = 100;
-    SourceDirectories found = find_source_directories(root_);
-    problem_ = found.problem;
-    absent_submodules_.clear();
-    if (const std::filesystem::path top = git_work_tree(root_); !top.empty()) {
-      for (const std::string& path : uninitialized_submodules(top)) {
-        absent_submodules_.push_back(top / path);
-        found.names.push_back(name_from_root(root_, top, path));
-      }
-      may_git_scan_ = may_git_scan_ || found.names.size() > kQuicklyScannedDirectories;
-    }
-    removed_.clear();
-    inotify_.forget_directories();
-    for (const std::string& directory : found.names) {
-      const int failure = add_watch(directory);
-      if (failure == ENOSPC || failure == ENOMEM) {
-        problem_ = "inotify has too few watches (see fs.inotify.max_user_watches)";
-        break;
-      }
-      if (link_status(root_, join_path(directory, ".git")).st_mode != 0) {
-        const std::filesystem::path own = GitRefs(root_ / directory).own_directory();
-        std::error_code absent;
-        const bool has_head = std::filesystem::equivalent(own, refs_.own_directory(), absent);
-        inotify_.add(own, has_head ? kOwnGitDirectory : kGitDirectory, IN_OPEN);
+  void read_events() {
+    std::erase_if(running_, [](const auto& reads) { return reads.expired(); });
+    if (!inotify_.read([this](const Inotify::Event& event) { receive(event); })) {
+      sources_.invalidate();
+      announced_ = {};
+      for (const std::weak_ptr<CommandReads>& reads : running_) {
+        reads.lock()->problem = kOverflow;
       }
     }
-    if (!run_directory_.starts_with("..")) {
-      add_watch(run_directory_);
-    }
-    drain();  // the search has listed directories
-  }
-
-  /// IN_ACCESS would overflow the queue. Closing a directory ends a listing.
-  int add_watch(const std::string& directory) {
-    return inotify_.add(root_, directory, IN_CLOSE | IN_CREATE | IN_MOVED_TO);
-  }
-
-  /// A checkout, a pull or a new submodule adds directories, and a replaced one loses its watch.
-  void restore_watches() {
-    constexpr std::size_t kMostRemovedDirectories = 200;
-    const std::string head = refs_.resolve("HEAD");
-    if (std::exchange(head_, head) != head || removed_.size() > kMostRemovedDirectories ||
-        std::ranges::any_of(absent_submodules_, is_initialized_submodule)) {
-      watch_checkout();
-    }
-    std::erase_if(removed_, [this](const std::string& name) { return add_watch(name) != ENOENT; });
-    for (const std::string& created : std::exchange(created_, {})) {
-      for (const std::string& name : find_new_directories(root_, created, spare_watches_)) {
-        spare_watches_ -= add_watch(name) == 0 ? 1U : 0U;
-      }
-    }
-    drain();  // the search has listed directories
   }
 
   void note_opened_index() {
@@ -185,7 +157,8 @@ class ReadWatch::Watch {
   }
 
   void receive_git_event(const Inotify::Event& event) {
-    if (event.directory == kOwnGitDirectory && event.entry == "HEAD" && scans_ == 0) {
+    if (event.directory == SourceWatches::kOwnGitDirectory && event.entry == "HEAD" &&
+        scans_ == 0) {
       for (const std::weak_ptr<CommandReads>& reads : running_) {
         reads.lock()->has_opened_head = true;
       }
@@ -200,27 +173,44 @@ class ReadWatch::Watch {
     if (running_.empty() || (!event.directory.empty() && event.directory == run_directory_)) {
       return false;
     }
-    const struct stat status = link_status(root_, join_path(event.directory, event.entry));
+    const struct stat status = followed_status(root_, name_of(event));
     return status.st_size > 0 && std::tie(status.st_ctim.tv_sec, status.st_ctim.tv_nsec) <
                                      std::tie(last_start_.tv_sec, last_start_.tv_nsec);
   }
 
+  bool is_announced(const Inotify::Event& event) {
+    if (announced_.empty() || (event.mask & IN_CLOSE_WRITE) != 0) {
+      return false;
+    }
+    const bool is_git = event.directory == SourceWatches::kOwnGitDirectory;
+    const struct stat status = followed_status(is_git ? git_directory_ : root_, name_of(event));
+    return announced_.withhold(
+        status, {event.mask, std::string(event.directory), std::string(event.entry)});
+  }
+
   void receive(const Inotify::Event& event) {
+    if (is_announcement(event.entry)) {
+      if ((event.mask & IN_CREATE) != 0) {
+        announced_.begin(std::string(event.entry));
+      } else {
+        announced_.end(std::string(event.entry));
+      }
+      return;
+    }
+    // The parent reports a listing too.
+    const bool is_repeated = (event.mask & IN_ISDIR) != 0 && !event.entry.empty();
+    if (!sources_.handle(event) && !is_repeated && !is_announced(event)) {
+      receive_read(event);
+    }
+  }
+
+  void receive_read(const Inotify::Event& event) {
     if ((event.mask & IN_CLOSE_WRITE) != 0 && !has_read_writable_file(event)) {
       return;
     }
-    if (event.directory == kGitDirectory || event.directory == kOwnGitDirectory) {
+    if (event.directory == SourceWatches::kGitDirectory ||
+        event.directory == SourceWatches::kOwnGitDirectory) {
       receive_git_event(event);
-      return;
-    }
-    if ((event.mask & IN_IGNORED) != 0) {
-      removed_.emplace(event.directory);
-      return;
-    }
-    if ((event.mask & (IN_CREATE | IN_MOVED_TO)) != 0) {
-      if ((event.mask & IN_ISDIR) != 0 && event.directory != run_directory_) {
-        created_.insert(join_path(event.directory, event.entry));
-      }
       return;
     }
     if (!event.directory.empty() && event.directory == run_directory_) {
@@ -230,7 +220,7 @@ class ReadWatch::Watch {
     }
     const bool is_listing = (event.mask & IN_ISDIR) != 0;
     const bool is_own = scans_ > 0 && (is_listing || event.entry.starts_with(".git"));
-    if (is_own || is_listing != event.entry.empty()) {  // the parent reports a listing too
+    if (is_own || (is_listing && last_segment(event.directory) == kPythonCache)) {
       return;
     }
     const bool is_git_setting = event.entry == ".gitignore" || event.entry == ".gitattributes" ||
@@ -239,7 +229,7 @@ class ReadWatch::Watch {
       if (is_listing) {
         reads.lock()->listings.emplace(event.directory);
       } else if (!is_git_setting || !reads.lock()->certain_listings) {
-        reads.lock()->files.insert(join_path(event.directory, event.entry));
+        reads.lock()->files.insert(source_of(event));
       }
     }
   }
@@ -252,7 +242,7 @@ class ReadWatch::Watch {
                          [this](const boost::system::error_code& destroyed) {
                            if (!destroyed) {
                              is_waiting_ = false;
-                             drain();
+                             read_events();
                              await_events();
                            }
                          });
@@ -261,20 +251,17 @@ class ReadWatch::Watch {
   std::filesystem::path root_;
   std::string run_directory_;
   const int& scans_;
-  GitRefs refs_;
-  std::string head_;
+  std::filesystem::path git_directory_ = GitRefs(root_).own_directory();
+  FileDescriptor announcements_;
+  AnnouncedReads announced_;
   Inotify inotify_;
+  SourceWatches sources_;
   boost::asio::posix::stream_descriptor readable_;
   bool is_waiting_ = false;
   bool is_holding_index_ = false;
   bool may_git_scan_ = false;
   int store_reads_ = 0;
   timespec last_start_{};  ///< of a command
-  std::string problem_;
-  std::set<std::string> removed_;
-  std::set<std::string> created_;      ///< watched from the next command on
-  std::size_t spare_watches_ = 1'000;  ///< for those
-  std::vector<std::filesystem::path> absent_submodules_;
   std::vector<std::weak_ptr<CommandReads>> running_;
 };
 

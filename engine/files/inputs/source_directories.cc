@@ -2,111 +2,108 @@
 
 #include <dirent.h>
 
-#include <cstddef>
 #include <memory>
-#include <set>
 #include <string_view>
+#include <system_error>
 #include <utility>
 
-#include "engine/base/error.h"
 #include "engine/base/fs/change_stamp.h"
 #include "engine/base/path.h"
-#include "engine/files/git/git_problem.h"
 #include "engine/files/git/tracked_files.h"
 #include "engine/files/inputs/exempt_files.h"
 
 namespace runbook {
 namespace {
 
-bool is_searched(const std::filesystem::path& root, const std::string& parent,
-                 const dirent& entry) {
-  if (entry.d_type != DT_DIR && entry.d_type != DT_UNKNOWN) {
-    return false;
-  }
-  const std::string_view name = static_cast<const char*>(entry.d_name);
-  return name != "." && name != ".." &&
-         (entry.d_type == DT_DIR || S_ISDIR(link_status(root, join_path(parent, name)).st_mode)) &&
-         !is_tool_directory(root / parent / name);
-}
+class SourceSearch {
+ public:
+  SourceSearch(const std::filesystem::path& root, const std::string& excluded)
+      : root_(root), excluded_(excluded) {}
 
-/// Searches breadth first. Returns false if it has reached the limit.
-bool search_directories(const std::filesystem::path& root, std::size_t limit,
-                        std::vector<std::string>& names) {
-  constexpr std::size_t kEntriesPerDirectory = 25;
-  std::size_t entries = 0;
-  names = {""};
-  for (std::size_t next = 0; next < names.size(); ++next) {
-    const std::string parent = names[next];
-    const std::unique_ptr<DIR, int (*)(DIR*)> listing(
-        ::opendir((root.native() + "/" + parent).c_str()), ::closedir);
-    while (const dirent* entry = listing ? ::readdir(listing.get()) : nullptr) {
-      if (names.size() >= limit || ++entries > limit * kEntriesPerDirectory) {
-        return false;
-      }
-      if (is_searched(root, parent, *entry)) {
-        names.push_back(join_path(parent, static_cast<const char*>(entry->d_name)));
+  SourceDirectories run(const std::string& start) {
+    add(start, DT_UNKNOWN);
+    for (std::size_t next = 0; next < found_.names.size() && !is_full(); ++next) {
+      if (const std::string name = found_.names[next]; last_segment(name) != kPythonCache) {
+        add_entries(name);
       }
     }
+    return std::move(found_);
   }
-  return true;
-}
 
-SourceDirectories tracked_directories(const std::filesystem::path& root, bool is_job) {
-  constexpr std::size_t kMostDirectories = 10'000;
-  try {
-    const std::set<std::string> names =
-        is_job ? std::set<std::string>(list_installed_files(root).directories())
-               : list_tracked_directories(root);
-    if (names.size() > kMostDirectories) {
-      return {.problem = "the checkout has more than 10,000 directories"};
+ private:
+  bool is_full() const { return found_.names.size() > kMostSourceDirectories; }
+
+  void add_entries(const std::string& directory) {
+    const std::unique_ptr<DIR, int (*)(DIR*)> listing(::opendir((root_ / directory).c_str()),
+                                                      ::closedir);
+    const bool is_above_root = last_segment(directory) == "..";
+    while (const dirent* entry = listing && !is_full() ? ::readdir(listing.get()) : nullptr) {
+      const std::string_view name = static_cast<const char*>(entry->d_name);
+      if (name == "." || name == ".." || (entry->d_type == DT_REG && name != ".git")) {
+        continue;
+      }
+      const std::string path = join_path(directory, name);
+      add(is_above_root ? shortest_name(path) : path, entry->d_type);
     }
-    return {.names = {names.begin(), names.end()}};
-  } catch (const Error& error) {
-    return {.problem = error.message};
   }
-}
+
+  std::string shortest_name(const std::string& name) const {
+    const std::string relative = (root_ / name).lexically_normal().lexically_relative(root_);
+    return relative == "." ? "" : relative;
+  }
+
+  bool is_skipped(const std::string& name) const {
+    const std::string_view base = last_segment(name);
+    return !base.empty() && base != ".." && base != kPythonCache &&
+           (name == excluded_ || is_tool_directory(root_ / name));
+  }
+
+  void add(const std::string& name, unsigned type) {
+    if (type == DT_UNKNOWN) {
+      type = IFTODT(link_status(root_, name).st_mode);
+    }
+    if (last_segment(name) == ".git") {
+      found_.repositories.emplace_back(parent_path(name));
+    } else if (type == DT_DIR && !is_skipped(name)) {
+      found_.names.push_back(name);
+    } else if (type == DT_LNK && !is_skipped(name) && leads_out_of_checkout(root_, name)) {
+      found_.links.push_back(name);
+    }
+  }
+
+  const std::filesystem::path& root_;
+  const std::string& excluded_;
+  SourceDirectories found_;
+};
 
 }  // namespace
 
-SourceDirectories find_source_directories(const std::filesystem::path& root) {
-  constexpr std::size_t kMostWithoutGit = 1'000;
-  constexpr std::size_t kSmallCheckout = 200;  // starting git would take longer than the search
-  if (link_status(root, kInstalledNamesFile).st_mode != 0) {
-    return tracked_directories(root, true);
-  }
-  const std::filesystem::path top = git_work_tree(root);
-  SourceDirectories found;
-  if (top.empty()) {
-    search_directories(root, kMostWithoutGit, found.names);
-    return found;
-  }
-  const bool is_small = search_directories(top, kSmallCheckout, found.names);
-  std::set<std::string> names;
-  for (std::string& name : found.names) {
-    names.insert(name_from_root(root, top, std::move(name)));
-  }
-  if (!is_small) {
-    found = tracked_directories(root, false);
-    if (found.names.size() <= 1 && find_git_problem(root)) {
-      found.problem.clear();
-      search_directories(root, kMostWithoutGit, found.names);
-    }
-    names.insert(found.names.begin(), found.names.end());
-  }
-  found.names.assign(names.begin(), names.end());
-  return found;
+std::filesystem::path source_top(const std::filesystem::path& root) {
+  const bool is_job = link_status(root, kInstalledNamesFile).st_mode != 0;
+  const std::filesystem::path top = is_job ? root : git_work_tree(root);
+  return top.empty() ? root : top;
 }
 
-std::vector<std::string> find_new_directories(const std::filesystem::path& root,
-                                              const std::string& directory, std::size_t limit) {
-  std::vector<std::string> names;
-  if (limit > 0 && !is_tool_directory(root / directory)) {
-    search_directories(root / directory, limit, names);
+SourceDirectories find_source_directories(const std::filesystem::path& root,
+                                          const std::string& start, const std::string& excluded) {
+  return SourceSearch(root, excluded).run(start);
+}
+
+bool leads_out_of_checkout(const std::filesystem::path& root, const std::string& link) {
+  const mode_t mode = followed_status(root, link).st_mode;
+  std::error_code dangling;
+  const std::filesystem::path target = std::filesystem::canonical(root / link, dangling);
+  return (S_ISREG(mode) || S_ISDIR(mode)) && !dangling &&
+         !is_under(target.native(),
+                   std::filesystem::canonical(source_top(root), dangling).native());
+}
+
+struct stat followed_status(const std::filesystem::path& root, const std::string& name) {
+  struct stat status {};
+  if (::stat((root / name).c_str(), &status) != 0) {
+    return {};
   }
-  for (std::string& name : names) {
-    name = name.empty() ? directory : join_path(directory, name);
-  }
-  return names;
+  return status;
 }
 
 }  // namespace runbook

@@ -1,5 +1,8 @@
 #pragma once
-// Chooses the directories in which the reads of commands are observed.
+// Chooses the directories in which the reads of commands are observed. Names are relative to the
+// project's root, as in TrackedFiles.
+
+#include <sys/stat.h>
 
 #include <cstddef>
 #include <filesystem>
@@ -8,16 +11,25 @@
 
 namespace runbook {
 
+inline constexpr std::size_t kMostSourceDirectories = 10'000;
+/// Unlike other tool directories, it is watched: Python reads it instead of the sources.
+inline constexpr const char* kPythonCache = "__pycache__";
+
 struct SourceDirectories {
-  std::vector<std::string> names{};  ///< relative to the root, as in TrackedFiles
-  std::string problem{};             ///< why directories with tracked files are missing
+  std::vector<std::string> names{};         ///< the shallowest first
+  std::vector<std::string> links{};         ///< those of leads_out_of_checkout()
+  std::vector<std::string> repositories{};  ///< the directories that have a `.git`
 };
 
-/// Returns the first 200 directories of a checkout, and all that have tracked files. Without Git,
-/// returns the first 1,000 directories of the project.
-SourceDirectories find_source_directories(const std::filesystem::path& root);
-/// Returns a directory that a command has created, and those below it.
-std::vector<std::string> find_new_directories(const std::filesystem::path& root,
-                                              const std::string& directory, std::size_t limit);
+/// Returns the top of the checkout, or the root if the project has no checkout of its own.
+std::filesystem::path source_top(const std::filesystem::path& root);
+/// Searches the entry `start` and everything below it, except tool directories and `excluded`.
+/// Stops when it has found more than kMostSourceDirectories.
+SourceDirectories find_source_directories(const std::filesystem::path& root,
+                                          const std::string& start, const std::string& excluded);
+/// Returns whether a link leads to a regular file or a directory outside source_top().
+bool leads_out_of_checkout(const std::filesystem::path& root, const std::string& link);
+/// Returns the status of a file, or of a link's target; zeros if it is absent.
+struct stat followed_status(const std::filesystem::path& root, const std::string& name);
 
 }  // namespace runbook

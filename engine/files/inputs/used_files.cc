@@ -14,6 +14,7 @@
 #include "engine/base/log.h"
 #include "engine/base/path.h"
 #include "engine/base/text/utf8.h"
+#include "engine/files/git/git_problem.h"
 #include "engine/files/inputs/exempt_files.h"
 #include "engine/files/inputs/setup_reads.h"
 #include "engine/journal/records/file_changes.h"
@@ -21,6 +22,8 @@
 
 namespace runbook {
 namespace {
+
+constexpr int kMostEntriesOfInput = 50'000;
 
 std::vector<std::string> copied_segments(std::string_view path) {
   const std::vector<std::string_view> segments = path_segments(path);
@@ -161,6 +164,8 @@ FileUse UsedFiles::use_of(const std::string& name, bool is_tracked) const {
     return use;
   }
   use.is_read = reads_.has_read(name);
+  use.may_be_read = !reads_.problem.empty() && !is_incidental_file(name) &&
+                    (is_tracked || unignored_files().contains(name));
   use.is_listed = reads_.has_listed(parent_path(name));
   const auto segments = patterns_.empty() ? std::vector<std::string>() : copied_segments(name);
   for (const auto& [pattern, parts] : patterns_) {
@@ -169,6 +174,20 @@ FileUse UsedFiles::use_of(const std::string& name, bool is_tracked) const {
     }
   }
   return use;
+}
+
+const std::set<std::string>& UsedFiles::unignored_files() const {
+  if (!unignored_) {
+    std::set<std::string> names;
+    if (!find_git_problem(root())) {
+      std::ranges::move(list_present_files(root(), false), std::inserter(names, names.end()));
+    }
+    if (int budget = kMostEntriesOfInput; names.empty()) {
+      add_files_under("", true, names, budget);
+    }
+    unignored_ = std::move(names);
+  }
+  return *unignored_;
 }
 
 std::vector<std::string> UsedFiles::entries_of(const std::string& directory) const {
@@ -201,7 +220,6 @@ void UsedFiles::add_files_under(const std::string& directory, bool is_recursive,
 }
 
 std::set<std::string> UsedFiles::find(const TrackedFiles& tracked) const {
-  constexpr int kMostEntriesOfInput = 50'000;
   std::set<std::string> names = written_;
   names.insert(reads_.files.begin(), reads_.files.end());
   for (const auto& [path, input] : inputs_) {
@@ -216,6 +234,10 @@ std::set<std::string> UsedFiles::find(const TrackedFiles& tracked) const {
     }
   }
   bool needs_tracked = has_gate_;
+  if (!reads_.problem.empty()) {
+    names.insert(unignored_files().begin(), unignored_files().end());
+    needs_tracked = true;  // for those of submodules
+  }
   for (const CommandReads::Names* directories : {&reads_.directories, &reads_.listings}) {
     for (const std::string& directory : *directories) {
       if (directory == CommandReads::kEverywhere) {

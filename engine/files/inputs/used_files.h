@@ -31,11 +31,12 @@ struct FileUse {
   bool is_listed = false;  ///< its directory is
   bool is_written = false;
   bool is_approved = false;  ///< it is tracked, and a gate has been shown
+  bool may_be_read = false;  ///< Git does not ignore it, and the reads of a step were not observed
 
   bool is_opened() const { return is_read || !inputs.empty(); }
   /// Returns whether more than the presence of the file matters.
   bool needs_content(bool is_tracked) const {
-    return is_opened() || is_approved || (is_tracked && (is_listed || is_written));
+    return is_opened() || is_approved || may_be_read || (is_tracked && (is_listed || is_written));
   }
   bool is_used() const {
     return needs_content(false) || is_listed || is_written || !patterns.empty();
@@ -67,6 +68,8 @@ class UsedFiles {
   void add_input(const std::string& input);
   bool is_compared(const std::string& name) const;
   bool is_in_tool_directory(std::string_view name) const;
+  /// Returns the files that Git does not ignore; without Git, all. Throws Error if git fails.
+  const std::set<std::string>& unignored_files() const;
   /// Returns the sorted entries, without tool directories.
   std::vector<std::string> entries_of(const std::string& directory) const;
   void add_files_under(const std::string& directory, bool is_recursive,
@@ -83,6 +86,7 @@ class UsedFiles {
   std::string state_directory_;  ///< empty unless it is inside the project
   bool has_gate_ = false;
   mutable std::map<std::string, bool, std::less<>> tool_directories_;
+  mutable std::optional<std::set<std::string>> unignored_;
 };
 
 }  // namespace runbook

@@ -31,9 +31,10 @@ struct CommandReads {
   bool has_read_under(const std::string& path) const;
   bool has_listed(std::string_view directory) const;
   bool has_certainly_listed(std::string_view directory) const;
-  /// Returns whether nothing was read or listed.
+  /// Returns whether it is certain that nothing was read or listed.
   bool empty() const {
-    return files.empty() && directories.empty() && listings.empty() && patterns.empty();
+    return files.empty() && directories.empty() && listings.empty() && patterns.empty() &&
+           problem.empty();
   }
   void add(const CommandReads& other);
   /// Limits the size of a record. Above 200 files, the directories with the most replace theirs.

@@ -66,11 +66,14 @@ std::optional<InputChange> dependence_on_file(const StepUsage& usage, const std:
       ((is_new || change.is_tracked) && has_listed_file(reads, file, change))) {
     return InputChange{.cause = ChangeCause::listed, .file = file, .is_new = is_new};
   }
+  if (!reads.problem.empty() && change.counts_in_listing) {
+    return InputChange{.cause = ChangeCause::unobserved, .file = file, .problem = reads.problem};
+  }
   return std::nullopt;
 }
 
 bool is_outdated_gate(const RunState& state, const StepState& gate, const std::string& file,
- const FileChange& change) {
+                      const FileChange& change) {
   const Sequence accepted = records::kChangesAccepted.find(state, gate.path).value_or(0);
   return change.is_tracked && !is_incidental_file(file) &&
          has_changed_since(change, std::max(state.questions.at(gate.path).opened, accepted));

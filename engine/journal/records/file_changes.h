@@ -33,7 +33,7 @@ struct FileChange {
   CommandReads::Names patterns{};  ///< those that it matches
   std::string link_target{};       ///< of a link: its earlier target
   bool is_tracked = false;
-  bool counts_in_listing = false;  ///< it is tracked, or is new and not ignored
+  bool counts_in_listing = false;  ///< or for unobserved reads: Git does not ignore it
   bool was_opened = false;         ///< by any attempt, even a failed one
   bool is_lost = false;            ///< a step wrote it, and it is gone or has been reverted
 };

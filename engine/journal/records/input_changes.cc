@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <iterator>
 #include <map>
 #include <string_view>
 
@@ -122,10 +121,13 @@ std::string InputChange::text() const {
   if (cause == Cause::approved) {
     return fmt::format("{} {} the approval of {}", name, event, names);
   }
-  if (cause == Cause::read) {
-    return fmt::format("{} {} {} read it", name, event, names);
+  if (cause == Cause::unobserved) {
+    return fmt::format("{} {} {} ran, whose reads were not observed because {}", name, event, names,
+                       one_line(problem));
   }
-  return fmt::format("{} {} {} listed its directory", name, event, names);
+  // inotify does not name the reader, which may have been another program.
+  return fmt::format("{} {} {} while {} ran", name, event,
+                     cause == Cause::read ? "it was read" : "its directory was listed", names);
 }
 
 std::vector<InputChange> input_changes(const RunState& state, const InputHistory& history) {
@@ -135,24 +137,6 @@ std::vector<InputChange> input_changes(const RunState& state, const InputHistory
   add_old_commits(state, history, changes);
   std::erase_if(changes, [](const InputChange& change) { return change.steps.empty(); });
   return changes;
-}
-
-std::vector<std::string> unobserved_step_notes(const InputHistory& history) {
-  std::map<std::string, InputHistory::Steps> by_problem;
-  for (const auto& [usage, steps] : history.steps_with_files()) {
-    if (!usage->reads.problem.empty()) {
-      std::ranges::copy(steps, std::back_inserter(by_problem[usage->reads.problem]));
-    }
-  }
-  std::vector<std::string> notes;
-  notes.reserve(by_problem.size());
-  for (const auto& [problem, steps] : by_problem) {
-    notes.push_back(
-        fmt::format("could not see all files that {} read, because {}. A resume may not notice "
-                    "their correction",
-                    listed_steps(steps), problem));
-  }
-  return notes;
 }
 
 std::string changes_text(const std::vector<InputChange>& changes) {

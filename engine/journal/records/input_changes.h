@@ -35,6 +35,7 @@ struct InputChange {
     setup,
     read,
     listed,
+    unobserved,  ///< the steps may have read any file
     written,
     approved,
     code,
@@ -48,15 +49,14 @@ struct InputChange {
   bool is_allowed = false;      ///< as in EditedValues; a resume does not ask about it
   bool is_new = false;          ///< the file did not exist when the steps listed its directory
   bool is_deleted = false;      ///< `file` no longer exists
+  std::string problem{};        ///< why the reads of the first step were not observed
 
-  /// Returns `app.conf has changed since "configure" read it`.
+  /// Returns `app.conf has changed since it was read while "configure" ran`.
   std::string text() const;
 };
 
 /// Returns the changes that have outdated steps, the declared inputs first.
 std::vector<InputChange> input_changes(const RunState& state, const InputHistory& history);
-/// Returns a note for each reason why the reads of finished steps are incomplete.
-std::vector<std::string> unobserved_step_notes(const InputHistory& history);
 /// Returns the texts of the first few changes, and the number of the others.
 std::string changes_text(const std::vector<InputChange>& changes);
 

@@ -97,7 +97,7 @@ InputHistory::steps_with_files() const {
   }
   observed_.emplace();
   const auto is_observed = [](const StepUsage& usage) {
-    return !usage.inputs.empty() || !usage.reads.empty() || !usage.reads.problem.empty();
+    return !usage.inputs.empty() || !usage.reads.empty();
   };
   if (std::ranges::none_of(usages_, [&](const auto& entry) { return is_observed(entry.second); })) {
     return *observed_;

@@ -138,7 +138,7 @@ bool exports_nothing(Call& call) {
 }
 
 bool is_observable(const Session& session, Call& call) {
-  return !call.keeps() && call.host().answers == nullptr && !session.settings.root.empty();
+  return call.host().answers == nullptr && !session.settings.root.empty();
 }
 
 const StepState* step_with_reads(const Session& session, const Scope* scope, Call& call) {
@@ -156,9 +156,9 @@ Task<CommandReads> tracked_reads(Session& session, Host& host,
                                  std::shared_ptr<CommandReads> observed) {
   auto& watch = host.of_session<ReadWatch>();
   watch.drain();
-  CommandReads reads{.files = std::move(observed->files)};
+  CommandReads reads{.files = std::move(observed->files), .problem = observed->problem};
   observed.reset();
-  if (reads.empty()) {
+  if (reads.files.empty()) {
     co_return reads;
   }
   std::function<void()> keep_tracked = [&reads, &host] {
@@ -274,13 +274,17 @@ void track_env_files(lua_State* L, Session& session, const Scope& scope) {
 
 const StepState* observed_step(const Session& session, const Scope* scope, Call& call) {
   const StepState* step = step_with_reads(session, scope, call);
-  return step != nullptr && is_call_of_module(*scope->attempt) && !is_git_command(call) ? nullptr
-                                                                                        : step;
+  if (step == nullptr || call.keeps()) {
+    return nullptr;
+  }
+  return is_call_of_module(*scope->attempt) && !is_git_command(call) ? nullptr : step;
 }
 
 std::shared_ptr<CommandReads> begin_tool_reads(Session& session, const Scope& scope,
                                                const Primitive& primitive, Call& call) {
-  if (step_with_reads(session, &scope, call) == nullptr) {
+  if (step_with_reads(session, &scope, call) == nullptr ||
+      (is_call_of_module(*scope.attempt) &&
+       declared_effect(*primitive.function, call.options()) == Effect::read)) {
     return nullptr;
   }
   // These modules select their own reads. `terraform init` reads files that it does not apply.
@@ -305,7 +309,7 @@ Task<Json> with_setup_reads(lua_State* L, Session& session, const Scope& scope, 
                             Task<Json> work) {
   const bool is_plan = session.dry_run != nullptr && !session.settings.resumed;
   if (is_plan || scope.mode != Mode::look || scope.in_step() ||
-      !runs_command_line(call.options()) || !is_observable(session, call) ||
+      !runs_command_line(call.options()) || call.keeps() || !is_observable(session, call) ||
       session.settings.replay_only || !is_in_recipe_setup(L)) {
     return work;
   }

@@ -22,14 +22,15 @@ void track_inputs(lua_State* L, Session& session, const Scope& scope, const Prim
 void track_env_files(lua_State* L, Session& session, const Scope& scope);
 
 /// Returns the step for which the reads of this call's command count; null if they count for none.
-/// A module's command has begin_tool_reads() instead, and a command with `keep` reads credentials.
+/// A module's command has begin_tool_reads() instead. So has one with `keep`, which reads
+/// credentials.
 const StepState* observed_step(const Session& session, const Scope* scope, Call& call);
 /// Returns those reads. Of a module's Git command, only whether it has opened HEAD counts. A plain
 /// Git command that exports nothing has not used HEAD, and has files only if it declares `reads`.
 CommandReads counted_reads(const Scope& scope, Call& call, CommandReads reads);
 
-/// Observes a module's call that has a side effect, and may run a tool. Returns null if its reads
-/// do not count.
+/// Observes a module's call that has a side effect and may run a tool, or a command with `keep`.
+/// Returns null if its reads do not count.
 std::shared_ptr<CommandReads> begin_tool_reads(Session& session, const Scope& scope,
                                                const Primitive& primitive, Call& call);
 /// Adds the tracked files that the tool has read. Others are often its credentials or its state.

@@ -88,6 +88,25 @@ bool is_watched_call(const Session& session, const Scope& scope, const Primitive
          may_edit_files(primitive) && (!primitive.module->is_local || tracks_edits(session, host));
 }
 
+Task<Json> run_with_tool_reads(Session& session, const Scope& scope, const Primitive& primitive,
+                               Call& call) {
+  std::shared_ptr<CommandReads> reads = begin_tool_reads(session, scope, primitive, call);
+  Json result;
+  std::exception_ptr failure;
+  try {
+    result = co_await primitive.function->run(call);
+  } catch (const std::exception&) {
+    failure = std::current_exception();
+  }
+  if (reads) {
+    co_await end_tool_reads(session, scope, call.host(), std::move(reads));
+  }
+  if (failure) {
+    std::rethrow_exception(failure);
+  }
+  co_return result;
+}
+
 Task<Json> run_then_record_project(Session& session, const Scope& scope, const Primitive& primitive,
                                    Call& call) {
   Host& host = call.host();
@@ -98,17 +117,14 @@ Task<Json> run_then_record_project(Session& session, const Scope& scope, const P
   if (is_watched) {
     co_await recorder.begin_call(session, host, editor);
   }
-  std::shared_ptr<CommandReads> reads =
-      is_watched && !is_local ? begin_tool_reads(session, scope, primitive, call) : nullptr;
   Json result;
   std::exception_ptr failure;
   try {
-    result = co_await primitive.function->run(call);
+    Task<Json> work = is_watched && !is_local ? run_with_tool_reads(session, scope, primitive, call)
+                                              : primitive.function->run(call);
+    result = co_await std::move(work);
   } catch (const std::exception&) {
     failure = std::current_exception();
-  }
-  if (reads) {
-    co_await end_tool_reads(session, scope, host, std::move(reads));
   }
   if ((host.workspace != JobWorkspace::none && !is_local) || (runs_tool(primitive) && !failure)) {
     co_await call.record_file(host.root);
@@ -135,7 +151,9 @@ Task<Json> run_and_record_files(Session& session, const Scope& scope, const Prim
   const bool is_recorded = call.host().workspace != JobWorkspace::none || runs_tool(primitive) ||
                            is_watched_call(session, scope, primitive, call.host());
   if (!is_recorded || declared_effect(function, call.options()) == Effect::read) {
-    return function.run(call);
+    return call.keeps() && primitive.module->name == "process"
+               ? run_with_tool_reads(session, scope, primitive, call)
+               : function.run(call);
   }
   return run_then_record_project(session, scope, primitive, call);
 }

@@ -176,7 +176,7 @@ std::string head_to_compare(const RunState& state, const RunOptions& options) {
 
 std::string OldCommit::finding() const {
   if (!is_in_result) {
-    return fmt::format("it ran git before HEAD moved to {:.12}.", head);
+    return fmt::format("it ran while Git was used, before HEAD moved to {:.12}.", head);
   }
   return fmt::format("its result still names commit {:.12}, although HEAD has moved to {:.12}.",
                      commit, head);
@@ -193,7 +193,8 @@ std::optional<OldCommit> find_old_commit(Store& store, const RunState& state,
   if (head.empty()) {
     return std::nullopt;
   }
-  const SupersededCommits superseded(state, recorded_commands(store, options.run, state), options.root, head);
+  const SupersededCommits superseded(state, recorded_commands(store, options.run, state),
+                                     options.root, head);
   for (const StepState& step : state.steps) {
     const std::string commit =
         step.is_moved || is_ending(step.path) ? "" : superseded.named_by(step);
@@ -210,7 +211,8 @@ std::vector<OldCommit> find_old_git_uses(Store& store, const RunState& state,
   if (head.empty()) {
     return {};
   }
-  const SupersededCommits superseded(state, recorded_commands(store, options.run, state), options.root, head);
+  const SupersededCommits superseded(state, recorded_commands(store, options.run, state),
+                                     options.root, head);
   const InputHistory history(state);
   const auto tags = outdated_tags(state, options.root);
   const auto has_old_tag = [&](const std::string& step) {

@@ -62,8 +62,9 @@ void record_old_git_uses(Session& session, const std::map<std::string, std::stri
     }
   }
   for (const auto& [step, head] : heads) {
-    record_old_commit_work(session, step, kGitKey,
-                           {.fact = fmt::format("ran git before HEAD moved to {:.12}", head)});
+    record_old_commit_work(
+        session, step, kGitKey,
+        {.fact = fmt::format("ran while Git was used, before HEAD moved to {:.12}", head)});
   }
 }
 
