@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "engine/base/fs/file.h"
+#include "engine/base/fs/own_reads.h"
 #include "engine/base/text/byte_order_mark.h"
 #include "engine/check/analyser.h"
 #include "engine/check/parameter_annotations.h"
@@ -84,6 +85,7 @@ bool is_known(const Mistake& broken, const std::vector<Mistake>& mistakes) {
 std::vector<std::filesystem::path> lua_files_in(const std::filesystem::path& folder) {
   std::vector<std::filesystem::path> files;
   std::error_code unreadable;  // then nobody there uses the library
+  const FileDescriptor announcement = announce_read(folder);
   for (const auto& entry : std::filesystem::directory_iterator(folder, unreadable)) {
     if (entry.path().extension() == ".lua") {
       files.push_back(entry.path());

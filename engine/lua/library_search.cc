@@ -7,6 +7,7 @@
 #include "engine/base/embedded.h"
 #include "engine/base/fs/file.h"
 #include "engine/base/fs/installed.h"
+#include "engine/base/fs/own_reads.h"
 
 namespace runbook {
 std::span<const EmbeddedFile> stdlib_files();
@@ -65,6 +66,7 @@ std::set<std::string> known_modules(const std::filesystem::path& root,
     // What is not installed has no second folder: then it is the first one again.
     for (const std::filesystem::path& base : {root, root / installed_folder()}) {
       std::error_code absent;  // no lib folder: nothing to suggest from it
+      const FileDescriptor announcement = announce_read(base / folder);
       for (const auto& entry : std::filesystem::directory_iterator(base / folder, absent)) {
         if (entry.path().extension() == ".lua") {
           known.insert(entry.path().stem().string());

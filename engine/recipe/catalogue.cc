@@ -8,6 +8,7 @@
 
 #include "engine/base/fs/file.h"
 #include "engine/base/fs/installed.h"
+#include "engine/base/fs/own_reads.h"
 #include "engine/base/text/utf8.h"
 #include "engine/recipe/header_reader.h"
 #include "engine/recipe/project.h"
@@ -27,6 +28,7 @@ class Search {
   explicit Search(bool enters_tests) : enters_tests_(enters_tests) {}
   void enter(const fs::path& folder) {
     std::error_code unreadable;
+    const FileDescriptor announcement = announce_read(folder);
     for (auto entry = fs::directory_iterator(folder, unreadable);
          entry != fs::directory_iterator() && seen_ < kMostFiles; entry.increment(unreadable)) {
       ++seen_;

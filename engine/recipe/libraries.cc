@@ -6,6 +6,7 @@
 #include <set>
 
 #include "engine/base/fs/file.h"
+#include "engine/base/fs/own_reads.h"
 #include "engine/lua/declared_module.h"
 #include "engine/lua/lexer.h"
 #include "engine/lua/library_search.h"
@@ -84,9 +85,13 @@ std::vector<Module> modules_of_project(const Project& project, const std::vector
   }
   for (const std::filesystem::path& folder : folders) {
     std::error_code unreadable;  // then nobody can require what is in it
+    std::vector<FileDescriptor> announcements;
+    announcements.push_back(announce_read(folder));
     for (auto entry = std::filesystem::recursive_directory_iterator(folder, unreadable);
          entry != std::filesystem::recursive_directory_iterator(); entry.increment(unreadable)) {
-      if (entry->path().extension() == ".lua" && entry->is_regular_file(unreadable)) {
+      if (entry->is_directory(unreadable)) {
+        announcements.push_back(announce_read(entry->path()));
+      } else if (entry->path().extension() == ".lua" && entry->is_regular_file(unreadable)) {
         add_declared(name_in(folder, entry->path()), read_file(entry->path()), all);
       }
     }

@@ -10,6 +10,7 @@
 #include "engine/base/fs/file.h"
 #include "engine/base/fs/installed.h"
 #include "engine/base/fs/local_path.h"
+#include "engine/base/fs/own_reads.h"
 #include "engine/base/text/suggestion.h"
 #include "engine/journal/damaged_run.h"
 #include "engine/recipe/catalogue.h"
@@ -27,6 +28,7 @@ constexpr std::string_view kRecipes = "recipes/";  // may be left out where a re
 std::set<std::string> known_recipes(const Project& project, const fs::path& directory) {
   std::set<std::string> names;
   std::error_code hidden;
+  const FileDescriptor announcement = announce_read(directory);
   for (fs::directory_iterator entry(directory, hidden), end; entry != end;
        entry.increment(hidden)) {
     if (entry->path().extension() == ".lua") {

@@ -15,6 +15,7 @@
 #include "engine/base/error.h"
 #include "engine/base/fs/file_replacement.h"
 #include "engine/base/fs/glob.h"
+#include "engine/base/fs/own_reads.h"
 #include "engine/base/id.h"
 
 namespace runbook {
@@ -94,6 +95,7 @@ void write_synced(int fd, std::string_view content, int mode, const fs::path& pa
 std::vector<std::string> names_on_disk(const fs::path& directory) {
   std::error_code failed;
   std::vector<std::string> names;
+  const FileDescriptor announcement = announce_read(directory);
   for (fs::directory_iterator next(directory, failed), end; !failed && next != end;
        next.increment(failed)) {
     names.push_back(next->path().filename());
@@ -135,6 +137,7 @@ void FileDescriptor::reset() noexcept {
 }
 
 std::string read_file(const fs::path& path, std::size_t limit) {
+  const FileDescriptor announcement = announce_read(path);
   const FileDescriptor file = open_for_reading(path);
   std::string content;
   struct stat status {};

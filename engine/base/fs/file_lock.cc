@@ -12,6 +12,8 @@
 #include <system_error>
 
 #include "engine/base/error.h"
+#include "engine/base/fs/file.h"
+#include "engine/base/fs/own_reads.h"
 
 namespace runbook {
 
@@ -194,6 +196,7 @@ FileLock::Holder FileLock::find_holder(const fs::path& path) {
   if (const auto ours = holders.find(*id); ours != holders.end()) {
     return {::getpid(), ours->second};
   }
+  const FileDescriptor announcement = announce_read(path);
   const FileDescriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));  // asking is no writing
   if (!file.valid()) {
     if (is_absent(errno)) {

@@ -12,6 +12,7 @@
 #include "engine/base/error.h"
 #include "engine/base/fs/file.h"
 #include "engine/base/fs/installed.h"
+#include "engine/base/fs/own_reads.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/commands.h"
 #include "engine/module/module.h"
@@ -76,6 +77,7 @@ Project project_of(const Arguments& arguments) {
   const Project project =
       find_project(fs::current_path(), arguments.has("state") ? arguments.text("state") : "",
                    variable == nullptr ? "" : variable);
+  announce_reads_in(project.state);
   const std::optional<Project> outer =
       arguments.has("recipe") ? passed_over_project(arguments, project) : std::nullopt;
   return outer && is_outer_recipe(*outer, project, arguments.text("recipe")) ? *outer : project;

@@ -1,5 +1,7 @@
 #include "engine/files/git/git_problem.h"
 
+#include "engine/base/fs/file.h"
+#include "engine/base/fs/own_reads.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/files/git/git_refs.h"
 #include "engine/files/git/tracked_files.h"
@@ -13,9 +15,12 @@ std::optional<GitProblem> find_git_problem(const std::filesystem::path& root) {
     return std::nullopt;
   }
   // This reads the index, and lists nothing.
+  const GitRefs refs(top);
+  const FileDescriptor head_announcement = announce_read(refs.own_directory() / "HEAD");
+  const FileDescriptor index_announcement = announce_read(refs.own_directory() / "index");
   const std::optional<ProcessResult> result = run_git(top, {"ls-files", "--", ".git"});
   if (!result) {
-    if (GitRefs(root).resolve("HEAD").empty()) {  // .git may only mark the project's root
+    if (refs.resolve("HEAD").empty()) {  // .git may only mark the project's root
       return std::nullopt;
     }
     return GitProblem{"git is not on PATH", "install Git"};
