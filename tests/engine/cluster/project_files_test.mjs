@@ -206,7 +206,7 @@ describe('project files on a cluster', () => {
       await job(50, /killed by signal 9/);
       alice.write('other', 'new');
       await resume('--update');
-      await job(11, /other has changed since "use" read it/);
+      await job(11, /other has changed since it was read while "use" ran/);
     });
   }
 

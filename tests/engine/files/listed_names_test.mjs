@@ -48,9 +48,9 @@ for (const [what, correction, options] of [
 }
 
 for (const [what, correction, finding] of [
-  ['an untracked match', 'echo b >m/2.sql', /m\/2\.sql is new since "list"/],
-  ['an ignored match', 'echo m/2.sql >>.git/info/exclude; echo b >m/2.sql', /m\/2\.sql is new since "list"/],
-  ['a deleted match', 'rm m/1.sql', /m\/1\.sql was deleted after "list"/],
+  ['an untracked match', 'echo b >m/2.sql', /m\/2\.sql is new since its directory was listed while "list" ran/],
+  ['an ignored match', 'echo m/2.sql >>.git/info/exclude; echo b >m/2.sql', /m\/2\.sql is new since its directory was listed while "list" ran/],
+  ['a deleted match', 'rm m/1.sql', /m\/1\.sql was deleted after its directory was listed while "list" ran/],
 ]) {
   test(`${what} outdates fs.glob`, async (t) => {
     assert.match(await (await corrected(t, "glob 'm/*.sql'", correction)).exits(11, 'resume'), finding);

@@ -23,7 +23,7 @@ test('a resume restores outside CI, but asks about a file that was reverted in t
   await ci.job(10, 'resume');
   assert.equal(ci.read('work/app.yaml'), 'shop:2\n');
   await ci.sh('git -C work checkout -q app.yaml');
-  assert.match(await ci.here(11, ...APPROVE), /app\.yaml has changed since "set image"/);
+  assert.match(await ci.here(11, ...APPROVE), /app\.yaml has changed since it was read while "set image" ran/);
   await ci.here(0, ...APPROVE, '--rerun', 'set image', '--reuse', 'go');
   assert.deepEqual(ci.done(), ['shop:2']);
 });

@@ -57,7 +57,7 @@ test('edits in a nested submodule that a step has initialized are compared', asy
 test('a correction in a submodule that a step has initialized stops the resume', async (t) => {
   const ci = await gated(t, [INIT, 'cat lib/conf/file']);
   ci.write('work/lib/conf/file', 'corrected\n');
-  assert.match(await ci.here(11, ...APPROVE), /lib\/conf\/file has changed since "s1" read it/);
+  assert.match(await ci.here(11, ...APPROVE), /lib\/conf\/file has changed since it was read while "s1" ran/);
 });
 
 test('a file that a sparse checkout omits has not changed, but a deleted one has', async (t) => {

@@ -74,5 +74,5 @@ test('the checks of a resume share one listing of the index and one of the commi
 
 test('a file that a step adds to the index is a source', async (t) => {
   const project = await changed(t, { before: 'echo old >added', command: 'git add added; sleep 0.03; cat added', change: 'echo new >added' });
-  assert.match(await project.exits(11, 'resume'), /added has changed since "pack" read it/);
+  assert.match(await project.exits(11, 'resume'), /added has changed since it was read while "pack" ran/);
 });

@@ -128,7 +128,7 @@ test("later commits and edits are differences, but the run's own are not", async
   await project.sh('touch fixed; git add app.yaml; touch -d yesterday app.yaml; cp .git/index index');
   await resume(project);
   await project.sh('cmp .git/index index; echo three >app.yaml');
-  assert.match(await project.exits(11, 'resume'), /app\.yaml has changed since "a"/);
+  assert.match(await project.exits(11, 'resume'), /app\.yaml has changed since it was read while "a" ran/);
   await project.exits(10, 'resume', '--reuse', 'a');
   await project.sh(COMMIT);
   await resume(project, ['--reuse', 'a'], /Git commit was \w{12} and is now \w{12}/);

@@ -16,7 +16,7 @@ testIn(CHECKOUTS, 'a committed fix asks about a script that has run Git, and the
   const project = await corrected(t, BUILD, FIX, FILES);
   await project.exits(11, 'resume');
   const report = await project.exits(11, 'resume');
-  assert.match(report, /"build" ran git before HEAD moved/);
+  assert.match(report, /"build" ran while Git was used, before HEAD moved/);
   await project.follow(0, advice(report)[0]);
   assert.equal(project.read('out'), 'new');
 });
@@ -24,7 +24,7 @@ testIn(CHECKOUTS, 'a committed fix asks about a script that has run Git, and the
 test('one command keeps all steps that have run Git, until HEAD moves again', async (t) => {
   const project = await corrected(t, `${BUILD} step('log', function() change 'git log' end)`, `${FIX}; rm online`, FILES);
   const report = await project.exits(11, 'resume');
-  assert.match(report, /"build", "log" ran git/);
+  assert.match(report, /"build", "log" ran while Git/);
   await project.follow(1, advice(report).find((line) => line.includes('--reuse')));
   await project.exits(1, 'resume');
   await project.sh(COMMIT);

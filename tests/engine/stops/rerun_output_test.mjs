@@ -21,7 +21,7 @@ async function failed(t, steps, version) {
 test('the run stops before the old image is deployed, and both printed resumes continue it', async (t) => {
   for (const [flag, expected] of [['--from image', '2\n'], ['--reuse image', '1\n']]) {
     const project = await failed(t, [BUILD, IMAGE, DEPLOY], '2');
-    assert.match(await project.exits(11, 'resume', '--rerun', 'build'), /artifact has changed since "image" read it/);
+    assert.match(await project.exits(11, 'resume', '--rerun', 'build'), /artifact has changed since it was read while "image" ran/);
     const output = await project.exits(11, 'resume');
     assert.equal(project.exists('live'), false);
     const [, command] = output.match(new RegExp(`runbook (resume \\S+ ${flag}.*)`));

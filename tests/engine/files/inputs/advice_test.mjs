@@ -38,7 +38,7 @@ test('an edit of an untracked file outdates the item that has read it, and not a
   await project.failAndCorrect({});
   await project.sh('sleep 0.02; sed -i "s/bad/good b/" req/b.cnf');
   const output = await project.exits(11, 'resume');
-  assert.match(output, /RB1227 +req\/b.cnf has changed since "request\/b" read it\n/);
+  assert.match(output, /RB1227 +req\/b.cnf has changed since it was read while "request\/b" ran\n/);
   assert.match(advice(output).at(-1), /--from request\/b --yes +#/);
   await project.exits(0, 'resume', '--rerun', 'request/b');
   assert.deepEqual(project.lines('signed'), ['good a', 'good b']);

@@ -8,7 +8,7 @@ import { advice } from './project.mjs';
 
 const step = (name, script) => `step('${name}', function() change [[${script}]] end)`;
 const use = (script) => step('use', script);
-const ENV = { before: 'echo old >.env', steps: use('cat .env'), change: 'echo new >.env', finding: /\.env has changed since "use" read it/ };
+const ENV = { before: 'echo old >.env', steps: use('cat .env'), change: 'echo new >.env', finding: /\.env has changed since it was read while "use" ran/ };
 const IGNORE_DATA = 'echo data >>.git/info/exclude; mkdir data';
 const service = (script) => `step('start', function() require('service').start { 'sh', '-c', '${script}; echo up; exec sleep 600', name = 's', ready = { log = 'up' } } end)
   finally(function() require('service').stop { name = 's' } end)`;
@@ -35,7 +35,7 @@ const reuseIn = (report) => advice(report).find((line) => /^runbook resume \S+ +
 
 describe('a resume asks, and one printed command gets past', { concurrency: 2 }, () => {
   const WRITE = "step('write', function() fs.write('conf', 'own') end)";
-  const NEW_FILE = { steps: use('ls site'), change: 'touch site/b', finding: /site\/b is new since "use" listed/ };
+  const NEW_FILE = { steps: use('ls site'), change: 'touch site/b', finding: /site\/b is new since its directory was listed while "use" ran/ };
   const CASES = {
     'a tracked file': { places: EVERYWHERE },
     'a committed fix': { change: `echo new >conf; ${COMMIT} -a`, places: EVERYWHERE },
@@ -49,7 +49,7 @@ describe('a resume asks, and one printed command gets past', { concurrency: 2 },
       last: REWRITE('.env conf'), code: 137, change: 'rm .runbook/runs/*/children.lock',
     },
     'an ignored file': ENV,
-    'a deleted ignored file': { ...ENV, change: 'rm .env', finding: /\.env was deleted after "use" read it/ },
+    'a deleted ignored file': { ...ENV, change: 'rm .env', finding: /\.env was deleted after it was read while "use" ran/ },
     'a file that the run has appended to': { ...ENV, steps: use('cat .env; echo address >>.env') },
     'a file that the run has overwritten': { steps: `step('read', function() fs.read 'conf' end) ${WRITE}`, finding: /since "read" used it/ },
     'an encrypted file': { change: "echo 'token: ENC[AES256_GCM,data:AA==]' >conf" },
@@ -62,12 +62,12 @@ describe('a resume asks, and one printed command gets past', { concurrency: 2 },
     'an outside file that a module has read': {
       before: `echo old >${OUTSIDE}`, steps: "step('use', function() fs.read(env 'OUTSIDE') end)", change: `echo new >${OUTSIDE}`, finding: /\.outside has changed/,
     },
-    'a link that points to another file': { before: 'ln -s conf link.log', steps: use('cat link.log'), change: 'ln -sf site/a link.log', finding: /link\.log has changed since "use" read/ },
+    'a link that points to another file': { before: 'ln -s conf link.log', steps: use('cat link.log'), change: 'ln -sf site/a link.log', finding: /link\.log has changed since it was read while "use" ran/ },
     'an ignored link in a listed directory': {
-      before: 'ln -s conf link.log', steps: use('ls; cat link.log'), change: 'ln -sf site/a link.log', finding: /link\.log has changed since "use" read/,
+      before: 'ln -s conf link.log', steps: use('ls; cat link.log'), change: 'ln -sf site/a link.log', finding: /link\.log has changed since it was read while "use" ran/,
     },
     'a link that points to another directory': {
-      before: 'cp -r site bin/site; ln -s site link.log', steps: use('cat link.log/a'), change: 'ln -sfn bin/site link.log', finding: /link\.log has changed since "use" read/,
+      before: 'cp -r site bin/site; ln -s site link.log', steps: use('cat link.log/a'), change: 'ln -sfn bin/site link.log', finding: /link\.log has changed since it was read while "use" ran/,
     },
     'a new untracked file': NEW_FILE,
     'a new ignored file like those that the step has read': {
@@ -75,7 +75,7 @@ describe('a resume asks, and one printed command gets past', { concurrency: 2 },
     },
     'a new ignored input of Terraform': { before: "echo '*.tfvars' >>.git/info/exclude", steps: use('ls site'), change: 'touch site/a.auto.tfvars', finding: /tfvars is new/ },
     'a file in a directory that a step has created': {
-      steps: `${step('make', 'mkdir -p out/a; echo old >out/a/b')} ${use('cat out/a/b')}`, change: 'echo new >out/a/b', finding: /out\/a\/b has changed since "use" read/,
+      steps: `${step('make', 'mkdir -p out/a; echo old >out/a/b')} ${use('cat out/a/b')}`, change: 'echo new >out/a/b', finding: /out\/a\/b has changed since it was read while "use" ran/,
     },
     'an untracked directory beside a virtual environment': {
       before: `${IGNORE_DATA}; echo old >data/a; mkdir .venv; cd .venv; echo '*' >.gitignore; touch pyvenv.cfg; mkdir $(seq 250)`,
@@ -93,10 +93,10 @@ describe('a resume asks, and one printed command gets past', { concurrency: 2 },
     'a correction after a kill': killed(ENV),
     'a tracked file after a kill': killed({ places: CHECKOUTS }),
     'a tracked link that points to another file after a kill': killed({
-      before: `ln -s conf link; git add link; ${COMMIT}`, steps: use('cat link'), change: 'ln -sf site/a link', finding: /link has changed since "use" read/,
+      before: `ln -s conf link; git add link; ${COMMIT}`, steps: use('cat link'), change: 'ln -sf site/a link', finding: /link has changed since it was read while "use" ran/,
     }),
     'a new file after a kill': killed(NEW_FILE),
-    'a deleted file after a kill': killed({ change: 'rm conf', finding: /conf was deleted after "use" read it/ }),
+    'a deleted file after a kill': killed({ change: 'rm conf', finding: /conf was deleted after it was read while "use" ran/ }),
     'a reverted edit after a kill': killed({ steps: WRITE, change: 'git checkout -q conf', finding: /conf was deleted or reverted/ }),
     'a file of a finished command after a kill': {
       steps: '', code: 137,
@@ -120,7 +120,7 @@ describe('a resume asks, and one printed command gets past', { concurrency: 2 },
     testIn(situation.places ?? SAME_DIRECTORY, name, async (t) => {
       const project = await changed(t, situation);
       const report = await project.exits(11, 'resume');
-      assert.match(report, situation.finding ?? /conf has changed since "use" read it/);
+      assert.match(report, situation.finding ?? /conf has changed since it was read while "use" ran/);
       await project.follow(0, reuseIn(report).replace(/ +#.*/, situation.flags ?? ''));
     });
   }

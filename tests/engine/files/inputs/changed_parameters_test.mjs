@@ -172,7 +172,7 @@ test('quiet output keeps its error line', async (t) => {
 
 const RENDER = "step('render', function() change('cp conf out') end)";
 const EDITS = {
-  'a file': ['printf new >conf', /Also, conf has changed since "render" read it/],
+  'a file': ['printf new >conf', /Also, conf has changed since it was read while "render" ran/],
   'code': ["sed -i 's/cp conf out/printf new >out/' r.lua", /Also, the code of "render" has changed/],
 };
 

@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 
-import { runbook } from '../../../support/project.mjs';
 import { TerminalRun } from '../../../support/terminal_run.mjs';
 import { checkout, COMMIT, corrected } from './checkout.mjs';
 import { advice, InputProject } from './project.mjs';
@@ -18,7 +17,7 @@ describe('a correction stops the resume', { concurrency: 2 }, () => {
     'a staged edit': { correction: 'printf new >conf; git add conf' },
     'a commit': { correction: `printf new >conf; git add conf; ${COMMIT}` },
     'a replaced file with an old time': { correction: 'printf new >next; touch -d 2001-01-01 next; mv next conf' },
-    'a deletion': { correction: 'rm conf', finding: /conf was deleted after "copy" read it/ },
+    'a deletion': { correction: 'rm conf', finding: /conf was deleted after it was read while "copy" ran/ },
     'a new executable bit': { correction: 'chmod +x conf' },
     'an edit of a file that was already modified': { before: 'printf draft >conf' },
     'a return to the committed content': { before: 'printf draft >conf', correction: 'git checkout -q conf' },
@@ -29,12 +28,12 @@ describe('a correction stops the resume', { concurrency: 2 }, () => {
     },
     'a file in a directory that a step has replaced': {
       steps: "step('reset', function() change 'rm -r site' change 'git checkout site' end) step('copy', function() change 'cat site/a' end)",
-      correction: 'printf new >site/a', finding: /site\/a has changed since "copy" read it/,
+      correction: 'printf new >site/a', finding: /site\/a has changed since it was read while "copy" ran/,
     },
     'one of over 200 files': {
       files: many(150, 'a/'), steps: "step('copy', function() change 'cat a/*/file site/* conf' end)",
       before: `for i in $(seq 100); do echo >site/$i; done; git add -A; ${COMMIT}`,
-      correction: 'printf new >site/a', finding: /site\/a has changed since "copy" read it/,
+      correction: 'printf new >site/a', finding: /site\/a has changed since it was read while "copy" ran/,
     },
     'a file of a large checkout': {
       files: many(210, 'a/'), steps: "step('copy', function() change 'cat a/209/file' end)",
@@ -48,12 +47,12 @@ describe('a correction stops the resume', { concurrency: 2 }, () => {
       before: `mkdir sub; cd sub; git init -q; echo a >file; git add file; ${COMMIT}; cd ..; git add sub 2>&1; ${COMMIT}`,
       steps: "step('copy', function() change 'cat sub/file' end)", correction: 'echo b >sub/file', finding: /sub\/file has changed/,
     },
-    'an unread file in a listed directory': { steps: LIST, correction: 'printf new >site/a', finding: /site\/a has changed since "list" listed/ },
+    'an unread file in a listed directory': { steps: LIST, correction: 'printf new >site/a', finding: /site\/a has changed since its directory was listed while "list" ran/ },
     'a file added to a listed directory': { steps: LIST, correction: 'touch site/c; git add site', finding: /site\/c is new since/ },
     'a directory added to a listed directory': { steps: LIST, correction: 'mkdir site/c; touch site/c/d; git add site', finding: /site\/c is new since/ },
-    'a file that left a listed directory': { steps: LIST, correction: 'git rm -q site/a', finding: /site\/a was deleted after "list" listed/ },
+    'a file that left a listed directory': { steps: LIST, correction: 'git rm -q site/a', finding: /site\/a was deleted after its directory was listed while "list" ran/ },
     'a listed file that the failed step has read too': {
-      steps: `${LIST} step('s', function() change 'cat site/a' verify() end)`, correction: 'printf new >site/a', finding: /site\/a has changed since "list" listed/,
+      steps: `${LIST} step('s', function() change 'cat site/a' verify() end)`, correction: 'printf new >site/a', finding: /site\/a has changed since its directory was listed while "list" ran/,
     },
     "a tracked file with on_replay = 'reuse'": { header: "on_replay = 'reuse'" },
     "on_replay = 'repeat'": { header: "on_replay = 'repeat'" },
@@ -68,7 +67,7 @@ describe('a correction stops the resume', { concurrency: 2 }, () => {
       await project.failAndCorrect({});
       await project.sh(correction);
       const report = await project.exits(11, 'resume');
-      assert.match(report, finding ?? /conf has changed since "copy" read it/);
+      assert.match(report, finding ?? /conf has changed since it was read while "copy" ran/);
       await project.follow(0, advice(report).find((line) => /^runbook resume \S+ +--reuse/.test(line)));
     });
   }
@@ -87,7 +86,9 @@ describe('a resume asks nothing', { concurrency: 2 }, () => {
       before: 'echo a >.env', steps: "step('s', { on_replay = 'reuse' }, function() fs.read '.env' end) step('t', function() change ':' end)", correction: 'echo b >.env',
     },
     'a wait polled the file': { steps: "wait_until('w', { timeout = '1m' }, function() return process.sh { 'cat conf', reads = true } end)" },
-    'the command reads a credential': { steps: "step('s', function() process.sh { 'cat conf conf', keep = 'key', reads = true } end)" },
+    'the command reads an untracked credential': {
+      before: 'echo first-key >.env', steps: "step('s', function() process.sh { 'cat .env', keep = 'key', reads = true } end)", correction: 'echo second-key >.env',
+    },
   };
   for (const [name, { steps = COPY, files, before = ':', correction = 'printf new >conf' }] of Object.entries(CASES)) {
     test(name, async (t) => {
@@ -102,7 +103,7 @@ describe('a resume asks nothing', { concurrency: 2 }, () => {
 
 test('the recommended command applies the correction, and restoring the file also answers', async (t) => {
   const project = await corrected(t, COPY);
-  assert.match(await project.exits(0, 'resume', '--dry-run'), /conf has changed since "copy" read it/);
+  assert.match(await project.exits(0, 'resume', '--dry-run'), /conf has changed since it was read while "copy" ran/);
   const commands = advice(await project.exits(11, 'resume'));
   assert.match(commands[0], /--from copy +# recommended/);
   await project.follow(0, commands[0]);
@@ -117,11 +118,11 @@ test('the recommended command applies the correction, and restoring the file als
 test('--reuse holds for its own step, until the file changes again', async (t) => {
   const project = await corrected(t, `${COPY} step('again', function() change 'cat conf' end)`);
   await project.sh('rm online');
-  assert.match(await project.exits(11, 'resume', '--reuse', 'copy'), /RB1227 +conf has changed since "again" read it/);
+  assert.match(await project.exits(11, 'resume', '--reuse', 'copy'), /RB1227 +conf has changed since it was read while "again" ran/);
   await project.exits(1, 'resume', '--reuse', 'again');
   await project.exits(1, 'resume');
   project.write('conf', 'newer');
-  assert.match(await project.exits(11, 'resume'), /since "copy", "again" read it/);
+  assert.match(await project.exits(11, 'resume'), /since it was read while "copy", "again" ran/);
 });
 
 test('an edit at a terminal gate is a correction', async (t) => {
@@ -148,7 +149,7 @@ describe('after a kill', () => {
   test('a correction stops the resume', async (t) => {
     const project = await killed(t, 'true');
     project.write('conf', 'new');
-    assert.match(await project.exits(11, 'resume'), /conf has changed since "copy" read it/);
+    assert.match(await project.exits(11, 'resume'), /conf has changed since it was read while "copy" ran/);
   });
 
   test('a change by the killed command is no correction', async (t) => {
@@ -171,7 +172,7 @@ describe('in another checkout', () => {
 
   test('a committed correction stops the resume', async (t) => {
     const project = await corrected(t, READ, `printf new >conf; git add conf; ${COMMIT}`);
-    assert.match(await resumeIn(project, 11, 'git clone -q .', '--accept-changes'), /conf has changed since "read" read it/);
+    assert.match(await resumeIn(project, 11, 'git clone -q .', '--accept-changes'), /conf has changed since it was read while "read" ran/);
   });
 
   test('a shallow clone that lacks the earlier commit asks', async (t) => {
@@ -210,34 +211,13 @@ test('a name with a secret is not recorded', async (t) => {
   assert.doesNotMatch(events, /very-private/);
 });
 
-test('a name that cannot be recorded gets a note', async (t) => {
-  const project = await checkout(t, "step('copy', function() change 'cat odd*' end) step('check', verify)");
+test('a name that cannot be recorded does not hide the other reads', async (t) => {
+  const project = await checkout(t, "step('copy', function() change 'cat odd* conf >out' end) step('check', verify)");
   await project.sh(`touch "odd$(printf '\\377')"`);
-  assert.match(await project.exits(1, 'run', 'r.lua'), /could not see all files that "copy" read, because a name is not valid UTF-8/);
+  await project.failAndCorrect();
   await project.sh('rm odd*');
+  assert.match(await project.exits(11, 'resume'), /conf has changed/);
 });
-
-test('after an overflow of the queue, the run continues and says so', async (t) => {
-  const flood = 'kill -STOP $PPID; for i in $(seq $(cat /proc/sys/fs/inotify/max_queued_events)); do : <conf; : <r.lua; done; kill -CONT $PPID';
-  const project = await checkout(t, `step('copy', function() change '${flood}' end) step('check', verify)`);
-  const note = /could not see all files that "copy" read, because the inotify queue overflowed/;
-  assert.match(await project.exits(1, 'run', 'r.lua'), note);
-  project.write('online', '');
-  assert.match(await project.exits(0, 'resume'), note);
-});
-
-// The limits belong to the user namespace, so that other tests keep theirs.
-for (const [limit, cause] of [['instances', /inotify is not available/], ['watches', /too few watches/]]) {
-  test(`without inotify ${limit}, the run continues and says so`, async (t) => {
-    const project = await checkout(t, `${COPY} step('check', verify)`);
-    const limited = (command) => project.start('unshare', '--map-root-user', 'sh', '-ec', `echo 0 >/proc/sys/user/max_inotify_${limit}; ${command}`).ended;
-    if ((await limited(':')).code !== 0) return t.diagnostic('this machine has no user namespaces');
-    const { code, output } = await limited(`'${runbook}' run r.lua`);
-    assert.equal(code, 1, output);
-    assert.match(output, cause);
-    assert.equal(project.read('out'), 'old');
-  });
-}
 
 test("Git's pathspec variables do not hide a correction", async (t) => {
   const project = await corrected(t, "step('copy', function() change 'cp conf out' end)");

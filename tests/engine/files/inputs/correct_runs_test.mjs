@@ -10,7 +10,7 @@ import { advice } from './project.mjs';
 const FIX = `printf new >conf; git add conf; ${COMMIT} -m fix`;
 const reading = (script) => `step('changes', function() return process.sh({ [[${script}]], reads = true }).text end)`;
 const CHANGELOG = `local changes = ${reading('git log --format=%B')} step('write', function() fs.write('out', changes) end)`;
-const OLD_HISTORY = /"changes" ran git before HEAD moved/;
+const OLD_HISTORY = /"changes" ran while Git was used, before HEAD moved/;
 const status = async (project) => JSON.parse(await project.exits(0, 'status', '--output', 'json'));
 
 describe('a committed fix is an opening note, which status keeps', { concurrency: 2 }, () => {
@@ -51,7 +51,7 @@ for (const answer of ['--reuse', '--(rerun|from)']) {
   test(`a finished call of the failed step has run git, and ${answer} answers`, async (t) => {
     const project = await corrected(t, "step('s', function() process.sh 'git log --format=%B >out' verify() end)", `${FIX}; rm online`);
     const report = await project.exits(11, 'resume');
-    assert.match(report, /"s" ran git before HEAD moved/);
+    assert.match(report, /"s" ran while Git was used, before HEAD moved/);
     await project.follow(1, advice(report).find((line) => line.match(answer)));
     project.write('online', '');
     await project.exits(0, 'resume');

@@ -158,7 +158,7 @@ test('one key applies the change, and the question stays on the screen', async (
   await terminal.shows(/Enter is not a valid choice/);
   terminal.press('f');
   await terminal.shows(/exit 0\./);
-  assert.match(terminal.screen, /conf has changed since "build" read it[^]*\[f\]rom[^]*: f\n[^]*✓ build/);
+  assert.match(terminal.screen, /conf has changed since it was read while "build" ran[^]*\[f\]rom[^]*: f\n[^]*✓ build/);
   assert.equal(terminal.screen.match(/· resumed/g).length, 1);
   assert.doesNotMatch(terminal.screen, /rewound to|y\/N/);
   assert.deepEqual([project.read('live'), project.read('paid')], ['new', 'paid old\npaid new\n']);

@@ -108,7 +108,7 @@ for (const [name, tool] of Object.entries(TOOLS)) {
         const project = await stopped(t, tool, stop);
         await project.sh(`sed -i s/old/new/ ${tool.source}`);
         const report = await project.exits(11, 'resume');
-        assert.ok(report.includes(`${tool.source} has changed since "work"`), report);
+        assert.match(report, new RegExp(`${tool.source} has changed since .*"work" ran`));
         await project.applyChange(report, stop.flags);
         assert.match(await project.sh(tool.result), /new/);
       });

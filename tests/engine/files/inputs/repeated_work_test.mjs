@@ -116,7 +116,7 @@ describe('the write-ahead log of a database that a step has read', { concurrency
   for (const [name, log] of [['grows', { 'shop.db-wal': 'a' }], ['is new', {}]]) {
     test(`asks if it ${name}`, async (t) => {
       const project = await corrected(t, EXPORT, 'printf b >>shop.db-wal', database(log));
-      assert.match(await project.exits(11, 'resume'), /shop\.db has changed since "export" read it/);
+      assert.match(await project.exits(11, 'resume'), /shop\.db has changed since it was read while "export" ran/);
     });
   }
 
@@ -142,7 +142,7 @@ describe('the write-ahead log of a database that a step has read', { concurrency
 
 test('a deleted file is reported as deleted', async (t) => {
   const project = await corrected(t, "step('a', function() change 'cp conf out' end)\nstep('b', function() fs.read 'conf' end)", 'rm conf');
-  assert.match(await project.exits(11, 'resume'), /conf was deleted after "b" used it; conf was deleted after "a" read it/);
+  assert.match(await project.exits(11, 'resume'), /conf was deleted after "b" used it; conf was deleted after it was read while "a" ran/);
 });
 
 test('a session that repeats steps does not say that finished steps are kept', async (t) => {

@@ -4,13 +4,13 @@ import { test } from 'node:test';
 
 import { checkout, corrected } from './checkout.mjs';
 
-const CHANGED = /conf has changed since "s" read it/;
+const CHANGED = /conf has changed since it was read while "s" ran/;
 const command = (script) => `step('s', function() change '${script}' end)`;
 
 test('a file that a command has opened for reading and writing counts as read', async (t) => {
   const project = await corrected(t, command('sleep 0.02') + command('cat <>conf >out').replace("'s'", "'load'"));
   const report = await project.exits(11, 'resume');
-  assert.match(report, /conf has changed since "load" read it/);
+  assert.match(report, /conf has changed since it was read while "load" ran/);
   await project.applyChange(report);
   assert.equal(project.read('out'), 'new');
 });
@@ -70,7 +70,7 @@ test('a failed comparison stops the resume, and the next one finds the change', 
   assert.match(await project.exits(12, 'resume'), /RB1225[^]*cannot compare the files[^]*broken/);
   await project.exits(12, 'resume');
   await project.sh('rm bin/git');
-  assert.match(await project.exits(11, 'resume'), /site\/new is new since "s" listed/);
+  assert.match(await project.exits(11, 'resume'), /site\/new is new since its directory was listed while "s" ran/);
 });
 
 test('the printed command continues without the comparison', async (t) => {
