@@ -1,11 +1,13 @@
 #include "engine/lua/calls/call_inputs.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <functional>
 #include <iterator>
 #include <set>
 #include <string>
 #include <string_view>
+#include <system_error>
 #include <utility>
 #include <vector>
 
@@ -15,6 +17,7 @@
 #include "engine/base/log.h"
 #include "engine/base/path.h"
 #include "engine/base/secrets/secret_parts.h"
+#include "engine/files/git/git_command_line.h"
 #include "engine/files/git/tracked_files.h"
 #include "engine/files/inputs/read_watch.h"
 #include "engine/files/inputs/setup_reads.h"
@@ -131,8 +134,21 @@ bool runs_command_line(const Json& options) {
   return options.contains("argv") || options.contains("script");
 }
 
+/// In another repository, `git pull` may copy this checkout's commit.
+bool exports_nothing(Call& call) {
+  const std::vector<std::string> words =
+      call.has("script") ? simple_command_words(call.text("script"))
+                         : call.options().value("argv", std::vector<std::string>());
+  const std::filesystem::path& root = call.host().root;
+  std::error_code no_checkout;
+  return is_git_without_export(words) && !call.has("stdout_file") &&
+         std::filesystem::equivalent(
+             git_work_tree((root / call.text_or("cwd", "")).lexically_normal()),
+             git_work_tree(root), no_checkout);
+}
+
 bool is_observable(const Session& session, Call& call) {
-  return !call.keeps() && call.host().answers == nullptr && !session.settings.root.empty();
+  return call.host().answers == nullptr && !session.settings.root.empty();
 }
 
 const StepState* step_with_reads(const Session& session, const Scope* scope, Call& call) {
@@ -150,9 +166,9 @@ Task<CommandReads> tracked_reads(Session& session, Host& host,
                                  std::shared_ptr<CommandReads> observed) {
   auto& watch = host.of_session<ReadWatch>();
   watch.drain();
-  CommandReads reads{.files = std::move(observed->files)};
+  CommandReads reads{.files = std::move(observed->files), .problem = observed->problem};
   observed.reset();
-  if (reads.empty()) {
+  if (reads.files.empty()) {
     co_return reads;
   }
   std::function<void()> keep_tracked = [&reads, &host] {
@@ -269,13 +285,17 @@ void track_env_files(lua_State* L, Session& session, const Scope& scope) {
 
 const StepState* observed_step(const Session& session, const Scope* scope, Call& call) {
   const StepState* step = step_with_reads(session, scope, call);
-  return step != nullptr && is_call_of_module(*scope->attempt) && !is_git_command(call) ? nullptr
-                                                                                        : step;
+  if (step == nullptr || call.keeps()) {
+    return nullptr;
+  }
+  return is_call_of_module(*scope->attempt) && !is_git_command(call) ? nullptr : step;
 }
 
 std::shared_ptr<CommandReads> begin_tool_reads(Session& session, const Scope& scope,
                                                const Primitive& primitive, Call& call) {
-  if (step_with_reads(session, &scope, call) == nullptr) {
+  if (step_with_reads(session, &scope, call) == nullptr ||
+      (is_call_of_module(*scope.attempt) &&
+       declared_effect(*primitive.function, call.options()) == Effect::read)) {
     return nullptr;
   }
   // These modules select their own reads. `terraform init` reads files that it does not apply.
@@ -300,7 +320,7 @@ Task<Json> with_setup_reads(lua_State* L, Session& session, const Scope& scope, 
                             Task<Json> work) {
   const bool is_plan = session.dry_run != nullptr && !session.settings.resumed;
   if (is_plan || scope.mode != Mode::look || scope.in_step() ||
-      !runs_command_line(call.options()) || !is_observable(session, call) ||
+      !runs_command_line(call.options()) || call.keeps() || !is_observable(session, call) ||
       session.settings.replay_only || !is_in_recipe_setup(L)) {
     return work;
   }
@@ -319,7 +339,13 @@ void end_setup_reads(lua_State* L, Session& session, const Json& result) {
   record_setup_reads(session.journal, session.vault, files, result);
 }
 
-CommandReads counted_reads(const Scope& scope, CommandReads reads) {
+CommandReads counted_reads(const Scope& scope, Call& call, CommandReads reads) {
+  if (exports_nothing(call)) {
+    if (!call.flag("reads")) {  // a declared check for a clean checkout keeps its files
+      return {};
+    }
+    reads.has_opened_head = false;
+  }
   if (is_call_of_module(*scope.attempt)) {
     return {.has_opened_head = reads.has_opened_head};
   }
