@@ -195,7 +195,7 @@ class StepCoverage {
   bool is_untracked(const InputChange& change) const {
     using enum InputChange::Cause;
     return (change.cause == declared || change.cause == setup || change.cause == read ||
-            change.cause == listed || change.cause == written) &&
+            change.cause == listed || change.cause == unobserved || change.cause == written) &&
            !tracked_.contains(change.file);
   }
 

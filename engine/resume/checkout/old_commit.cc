@@ -21,9 +21,11 @@
 #include "engine/journal/records/file_changes.h"
 #include "engine/journal/records/input_changes.h"
 #include "engine/journal/records/input_records.h"
+#include "engine/journal/records/kinds.h"
 #include "engine/journal/records/session_context.h"
 #include "engine/journal/rewind.h"
 #include "engine/resume/checkout/run_commits.h"
+#include "engine/resume/code/present_options.h"
 #include "engine/session/context/git_state.h"
 #include "engine/session/discarded_steps.h"
 #include "engine/step/replay/changed_inputs.h"
@@ -31,16 +33,17 @@
 namespace runbook {
 namespace {
 
-/// Returns whether a change of this project file since `old_commit` outdates the steps that have
-/// used that commit.
-bool is_relevant_change(const std::string& /*old_commit*/, const std::string& file) {
-  return !is_incidental_file(file);
+/// Returns nothing if the commit lacks the file. `path` is relative to the work tree `top`.
+std::optional<std::string> committed_text(const std::filesystem::path& top,
+                                          const std::string& commit, const std::string& path) {
+  const std::optional<ProcessResult> blob = run_git(top, {"cat-file", "blob", commit + ":" + path});
+  return blob && blob->exit == 0 && !blob->truncated ? std::optional(blob->out) : std::nullopt;
 }
 
 /// Returns false if Git cannot compare the commits, or if no file differs: then the history itself
 /// was corrected, as by an amended message.
-bool has_only_irrelevant_changes(const std::filesystem::path& root, const std::string& old_commit,
-                                 const std::string& new_commit) {
+bool has_only_irrelevant_changes(const RunState& state, const std::filesystem::path& root,
+                                 const std::string& old_commit, const std::string& new_commit) {
   const std::filesystem::path top = git_work_tree(root);
   if (top.empty() || commit_or_empty(old_commit).empty() || commit_or_empty(new_commit).empty()) {
     return false;
@@ -53,7 +56,15 @@ bool has_only_irrelevant_changes(const std::filesystem::path& root, const std::s
   }
   for (std::string_view paths = difference->out; !paths.empty();) {
     const std::string path(take_git_field(paths, '\0'));
-    if (is_relevant_change(old_commit, name_from_root(root, top, path))) {
+    const std::string file = name_from_root(root, top, path);
+    if (is_incidental_file(file)) {
+      continue;
+    }
+    // Adding on_change answers a question, so it must not raise another.
+    const auto before =
+        records::kSource.exists(state, file) ? committed_text(top, old_commit, path) : std::nullopt;
+    const auto after = before ? committed_text(top, new_commit, path) : std::nullopt;
+    if (!before || !after || !differ_only_in_options(*before, *after)) {
       return false;
     }
   }
@@ -78,7 +89,7 @@ class SupersededCommits {
         visited.insert(visited.begin(), session.first_commit);
       }
       if (std::ranges::any_of(visited, is_current) ||
-          (!visited.empty() && has_only_irrelevant_changes(root, visited.back(), next))) {
+          (!visited.empty() && has_only_irrelevant_changes(state, root, visited.back(), next))) {
         current.insert(visited.begin(), visited.end());
         next = visited.front();
       } else {

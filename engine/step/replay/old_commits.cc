@@ -23,7 +23,7 @@ void record_old_commit_work(Session& session, const std::string& step, const cha
   const auto known = records::kOldCommitWork.find(session.state(), step, key);
   const bool is_known = known && known->fact == work.fact;
   work.found = is_known ? known->found : session.state().last + 1;
-  work.is_asked = !work.fact.empty() && session.dry_run == nullptr;
+  work.is_asked = !work.fact.empty();
   if (!is_known || known->is_asked != work.is_asked) {
     session.journal.append(records::kOldCommitWork.event(work, key), step);
   }
