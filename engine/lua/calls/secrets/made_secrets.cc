@@ -29,7 +29,7 @@ void record_origin(Session& session, const std::string& path, bool is_generated)
     session.journal.append(kGeneratedSecret.event(true));
   }
   const StepState* step = session.state().find_step(path);
-  if (step != nullptr && step->state == State::running &&
+  if (step != nullptr && step->state == runbook::State::running &&
       (is_generated || !kSecretsWereRead.exists(session.state(), path))) {
     session.journal.append(kSecretsWereRead.event(!is_generated), path);
   }
