@@ -1,9 +1,11 @@
 // A project whose run fails, and in which a test types the printed commands.
 import assert from 'node:assert/strict';
 
-import { advice as printed } from '../../../support/advice.mjs';
+import { advice as printed, applying } from '../../../support/advice.mjs';
 import { Project, runbook } from '../../../support/project.mjs';
 import { inPlace } from '../../../support/resume_place.mjs';
+
+export { applying, flagsOf, keeping, planIn } from '../../../support/advice.mjs';
 
 // `verify()` fails until the file `online` exists.
 const PRELUDE = `local fs, process = require 'fs', require 'process'
@@ -13,11 +15,6 @@ local function verify() assert(fs.exists 'online', 'offline') end`;
 /** Returns the printed commands, without the `status` or `show` that precedes them if none is harmless. */
 export function advice(output) {
   return printed(output).filter((line) => !/^runbook (status|show) /.test(line));
-}
-
-/** Returns the printed command that applies a correction. */
-export function applying(output) {
-  return advice(output).find((line) => line.includes('applies the change'));
 }
 
 export class InputProject extends inPlace(Project, ['online', 'live', 'paid']) {
@@ -52,8 +49,8 @@ export class InputProject extends inPlace(Project, ['online', 'live', 'paid']) {
     return ended.output;
   }
 
-  /** Types the report's command that applies the change. */
+  /** Types the report's plan, with --rerun for each undecided step. */
   applyChange(report, flags = []) {
-    return this.follow(0, [applying(report).split('  #')[0], ...flags].join(' '));
+    return this.follow(0, [applying(report), ...flags].join(' '));
   }
 }
