@@ -39,6 +39,7 @@ struct CoveredStep {
   PlanVerdict verdict = PlanVerdict::undecided;
   bool is_outdated = false;
   bool has_dependents = false;
+  bool is_implied = false;  ///< the flag of a step around it decides it, so it needs no entry
   std::string evidence{};
   std::string prevention{};
   std::vector<std::string> tags{};
@@ -316,8 +317,11 @@ class StepCoverage {
       one.verdict = PlanVerdict::reuse;
       return;
     }
-    const RerunObstacles obstacles = repetition_.obstacles(step);
     const bool is_reused = option.value == "reuse" && step.kind != Kind::gate;
+    one.is_implied = !one.is_outdated && !repeated_parent.empty() && !is_reused &&
+                     repetition_.own_obstacles(step).empty();
+    const RerunObstacles obstacles =
+        one.is_implied ? RerunObstacles() : repetition_.obstacles(step);
     if (!has_kept_work(state_, step) || (obstacles.empty() && !is_reused)) {
       one.verdict = PlanVerdict::rerun;
       return;
@@ -559,7 +563,7 @@ class EntryList {
   // Without --reuse, the session asks later if a kept step has read an output that now differs.
   void add(const CoveredStep& one) {
     const auto [name, verdict] = flag_of(one);
-    if (one.verdict == PlanVerdict::reuse && !one.is_outdated) {
+    if (one.is_implied || (one.verdict == PlanVerdict::reuse && !one.is_outdated)) {
       return;
     }
     const auto [position, is_new] =

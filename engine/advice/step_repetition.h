@@ -31,12 +31,13 @@ class StepRepetition {
   bool has_effect(const StepState& step) const;
   /// Returns whether it has that, or an outcome that later steps may have used.
   bool has_output(const StepState& step) const;
-  /// Includes the finished steps around it, which a rerun executes again, but not those inside it.
+  /// Omits the steps inside it and around it.
+  RerunObstacles own_obstacles(const StepState& step) const;
+  /// Includes the finished steps around it, which a rerun executes again.
   RerunObstacles obstacles(const StepState& step) const;
   bool has_top_level_random_value() const { return with_random_values_.contains(""); }
 
  private:
-  RerunObstacles own_obstacles(const StepState& step) const;
   RerunObstacles missing_options(const StepState& step, bool repeats_calls) const;
   std::string permanent_risk(const StepState& step) const;
 

@@ -40,37 +40,6 @@ std::optional<std::string> committed_text(const std::filesystem::path& top,
   return blob && blob->exit == 0 && !blob->truncated ? std::optional(blob->out) : std::nullopt;
 }
 
-/// Returns false if Git cannot compare the commits, or if no file differs: then the history itself
-/// was corrected, as by an amended message.
-bool has_only_irrelevant_changes(const RunState& state, const std::filesystem::path& root,
-                                 const std::string& old_commit, const std::string& new_commit) {
-  const std::filesystem::path top = git_work_tree(root);
-  if (top.empty() || commit_or_empty(old_commit).empty() || commit_or_empty(new_commit).empty()) {
-    return false;
-  }
-  const std::optional<ProcessResult> difference =
-      run_git(top, {"diff-tree", "-r", "-z", "--name-only", "--no-renames",
-                    "--ignore-submodules=none", old_commit, new_commit});
-  if (!difference || difference->exit != 0 || difference->truncated || difference->out.empty()) {
-    return false;
-  }
-  for (std::string_view paths = difference->out; !paths.empty();) {
-    const std::string path(take_git_field(paths, '\0'));
-    const std::string file = name_from_root(root, top, path);
-    if (is_incidental_file(file)) {
-      continue;
-    }
-    // Adding on_change answers a question, so it must not raise another.
-    const auto before =
-        records::kSource.exists(state, file) ? committed_text(top, old_commit, path) : std::nullopt;
-    const auto after = before ? committed_text(top, new_commit, path) : std::nullopt;
-    if (!before || !after || !differ_only_in_options(*before, *after)) {
-      return false;
-    }
-  }
-  return true;
-}
-
 /// The sessions from which neither the run's own calls nor irrelevant changes lead to `head`, and
 /// their commits.
 class SupersededCommits {
@@ -184,6 +153,35 @@ std::string head_to_compare(const RunState& state, const RunOptions& options) {
 }
 
 }  // namespace
+
+bool has_only_irrelevant_changes(const RunState& state, const std::filesystem::path& root,
+                                 const std::string& old_commit, const std::string& new_commit) {
+  const std::filesystem::path top = git_work_tree(root);
+  if (top.empty() || commit_or_empty(old_commit).empty() || commit_or_empty(new_commit).empty()) {
+    return false;
+  }
+  const std::optional<ProcessResult> difference =
+      run_git(top, {"diff-tree", "-r", "-z", "--name-only", "--no-renames",
+                    "--ignore-submodules=none", old_commit, new_commit});
+  if (!difference || difference->exit != 0 || difference->truncated || difference->out.empty()) {
+    return false;
+  }
+  for (std::string_view paths = difference->out; !paths.empty();) {
+    const std::string path(take_git_field(paths, '\0'));
+    const std::string file = name_from_root(root, top, path);
+    if (is_incidental_file(file)) {
+      continue;
+    }
+    // Adding on_change answers a question, so it must not raise another.
+    const auto before =
+        records::kSource.exists(state, file) ? committed_text(top, old_commit, path) : std::nullopt;
+    const auto after = before ? committed_text(top, new_commit, path) : std::nullopt;
+    if (!before || !after || !differ_only_in_options(*before, *after)) {
+      return false;
+    }
+  }
+  return true;
+}
 
 std::string OldCommit::finding() const {
   if (!is_in_result) {

@@ -1,6 +1,7 @@
 #pragma once
 // Finds finished work that has used a commit from which someone else has moved HEAD.
 
+#include <filesystem>
 #include <optional>
 #include <string>
 #include <vector>
@@ -19,6 +20,12 @@ struct OldCommit {
   /// Returns what is outdated, as a sentence.
   std::string finding() const;
 };
+
+/// Returns whether the commits differ only in incidental files, and in the step options of the
+/// run's recipes. Returns false if Git cannot compare them, or if no file differs: then the history
+/// itself was corrected, as by an amended message.
+bool has_only_irrelevant_changes(const RunState& state, const std::filesystem::path& root,
+                                 const std::string& old_commit, const std::string& new_commit);
 
 /// Returns HEAD at the start of the latest session; empty if it is unknown.
 std::string latest_start_commit(const RunState& state);

@@ -11,6 +11,7 @@
 #include "engine/journal/load.h"
 #include "engine/journal/permitted_commands.h"
 #include "engine/journal/records/session_context.h"
+#include "engine/resume/checkout/old_commit.h"
 #include "engine/resume/other_runs/continued_run.h"
 #include "engine/resume/other_runs/later_runs.h"
 #include "engine/session/admission.h"
@@ -80,7 +81,9 @@ std::optional<Error> other_commit_error(const TypedResume& typed, const ModuleLi
   const std::optional<OtherCommit> commits = find_other_commit(store, state, options);
   const GitState latest =
       recorded_context(state).value_or(SessionContext()).git.value_or(GitState());
-  if (!commits || latest.commit == commits->requested) {  // an operator has already moved the run
+  // An operator may already have moved the run.
+  if (!commits || latest.commit == commits->requested ||
+      has_only_irrelevant_changes(state, options.root, latest.commit, commits->requested)) {
     return std::nullopt;
   }
   RunOptions suggested = options;  // the command's answers were given for its own commit
