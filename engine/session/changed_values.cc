@@ -74,11 +74,18 @@ std::vector<Answer> with_start_over(std::vector<Answer> answers, const Invocatio
     answers.push_back({"or keep the recorded URL", {keeping_command(options, secrets)}});
   }
   answers.push_back({"to give up, cancel the run", {cancel}});
-  answers.push_back({"if it differs in every session, declare it with may_change = true"});
-  throw answered_error(Code::secret_changed,
-                       fmt::format("{} {} changed since the run was started",
-                                   fmt::join(secrets, ", "), secrets.size() == 1 ? "has" : "have"),
-                       std::move(answers), Json{{"secrets", secrets}});
+  Error error =
+      answered_error(Code::secret_changed,
+                     fmt::format("{} {} changed since the run was started",
+                                 fmt::join(secrets, ", "), secrets.size() == 1 ? "has" : "have"),
+                     std::move(answers), Json{{"secrets", secrets}});
+  if (options.purpose == Purpose::run) {  // a cancel or an undo uses the stored recipe
+    Decision decision = *error.decision;
+    decision.findings.emplace_back(
+        "If it only authenticates, declare the parameter with may_change = true, and resume.");
+    set_decision(error, std::move(decision));
+  }
+  throw error;
 }
 
 bool has_other_value(const Parameter& parameter, const RecordedParameters& recorded,
@@ -101,7 +108,9 @@ std::string parameter_change_text(const Parameter& parameter, const Json& before
       !url_logins(Json::array({before, inputs.values.value(name, Json())})).empty()) {
     return fmt::format("{} has changed since the run was started{}", name, origin);
   }
-  const auto shown = [](const Json& value) { return value.is_null() ? "not set" : value.dump(); };
+  const auto shown = [](const Json& value) {
+    return value.is_null() ? "not set" : value.is_string() ? value.dump() : value_text(value);
+  };
   return fmt::format("{} was {} when the run was started, but is now {}{}", name, shown(before),
                      shown(inputs.values.value(name, Json())), origin);
 }

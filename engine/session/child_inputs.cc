@@ -317,8 +317,11 @@ class ChildInputs {
       std::string message =
           fmt::format("the parameter {} of {} has changed", name, call_.recipe.path);
       if (!may_hold_secret(parameter, nullptr)) {
-        message += fmt::format(" from {} to {}", mask_url_passwords(recorded_.at(name)).dump(),
-                               mask_url_passwords(value).dump());
+        const auto shown = [](const Json& masked) {
+          return masked.is_string() ? masked.dump() : value_text(masked);
+        };
+        message += fmt::format(" from {} to {}", shown(mask_url_passwords(recorded_.at(name))),
+                               shown(mask_url_passwords(value)));
       }
       const std::string& run = parts_.run_id;
       Json detail{{"parameters", Json::array({full_name(name)})}};

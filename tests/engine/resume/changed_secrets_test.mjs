@@ -26,6 +26,13 @@ test('the report names the recipients of the old value, and its command repeats 
   assert.equal(project.read('keys'), 'zq81-wrong\nzq81-right\n');
 });
 
+test('the report first names may_change, which answers it', async (t) => {
+  const project = await corrected(t);
+  assert.match(await project.exits(12, 'resume'), /RB1322.*\n +If it only authenticates, declare the parameter with may_change = true/);
+  project.write('r.lua', project.read('r.lua').replace("env = 'PASS'", "env = 'PASS', may_change = true"));
+  await project.exits(0, 'resume');
+});
+
 test('a terminal can leave, or accept the secret together with an unused parameter', async (t) => {
   const project = await corrected(t);
   const leaving = new TerminalRun(project, ['resume']);
