@@ -93,8 +93,10 @@ ValueTracker::Corrections variable_corrections(const RunState& state, const RunO
       })) {
     return ignored;
   }
+  // --from has already rewound the run.
   const bool has_answer = !options.rerun.empty() || !options.reuse.empty() ||
-                          !options.from.empty() || !options.may_change.empty();
+                          !options.may_change.empty() ||
+                          std::ranges::count(state.steps, State::pending, &StepState::state) > 0;
   return has_answer ? answered : followed;
 }
 

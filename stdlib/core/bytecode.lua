@@ -39,19 +39,37 @@ end
 local SETS_UPVALUE = opcode_set 'local u return function(v) u = v u = "" u = 1 u = nil end'
 local SETS_FIELD = opcode_set 'return function(t, v) t[v] = v t.k = v t[1] = v end'
 local MAKES_TABLE = opcode_set 'return function() local _, _ = {}, { 1 } end'
+local TSETS, MOV = unpack(opcodes(function(t, v) t.field = v t = v return t end))
 
---- Returns whether the function's own instructions assign to an outer variable, or to a table that it has not created.
-local function may_keep_state(code)
-  local is_new = {} -- by register
-  for pc = 1, util.funcinfo(code).bytecodes - 1 do
-    local one = instruction(code, pc)
-    local name = one.op == TGETS and util.funck(code, -one.c - 1) or one.op == GGET and util.funck(code, -one.d - 1)
-    if SETS_UPVALUE[one.op] or SETS_FIELD[one.op] and not is_new[one.b] or name == 'insert' or name == 'rawset' then
-      return true
-    end
-    is_new[one.a] = MAKES_TABLE[one.op] or SETS_FIELD[one.op] and is_new[one.a]
+--- Returns the set of places in which the function's own instructions may cache a value: the names of upvalues, and
+--- true for an argument. They assign to it, insert into it, or both read and assign one of its fields.
+local function caches_of(code)
+  local info, caches, origins, accesses = util.funcinfo(code), {}, {}, {} -- origins: the place of each register's value
+  for register = 0, info.params - 1 do
+    origins[register] = true
   end
-  return false
+  for pc = 1, info.bytecodes - 1 do
+    local one, following = instruction(code, pc), instruction(code, pc + 1)
+    local key = (one.op == TGETS or one.op == TSETS) and util.funck(code, -one.c - 1) or '[]'
+    local is_read = one.op == TGETS or one.op == TGETV
+    if SETS_UPVALUE[one.op] then
+      caches[util.funcuvname(code, one.a)] = true
+    elseif key == 'insert' and following.op == UGET then
+      caches[util.funcuvname(code, following.d)] = true
+    elseif (is_read or SETS_FIELD[one.op]) and origins[one.b] then
+      local field = ('%s %s '):format(origins[one.b], key)
+      accesses[field .. tostring(is_read)] = true
+      caches[origins[one.b]] = caches[origins[one.b]] or accesses[field .. tostring(not is_read)]
+    end
+    if one.op == UGET then
+      origins[one.a] = util.funcuvname(code, one.d)
+    elseif is_read or one.op == MOV then
+      origins[one.a] = origins[is_read and one.b or one.d]
+    elseif MAKES_TABLE[one.op] or one.op == CALL then
+      origins[one.a] = nil
+    end
+  end
+  return caches
 end
 
 --- @class bytecode.Use a value from outside the function. Its items are the keys that select a part: strings or uses
@@ -106,11 +124,11 @@ end
 
 --- @param code function|userdata a function or a prototype
 --- @param identify fun(constant: any): integer gives equal constants the same number
---- @return { text: string, uses: bytecode.Use[], upvalues: table<string, integer>, may_keep_state: boolean }
+--- @return { text: string, uses: bytecode.Use[], upvalues: table<string, integer>, caches: table }
 local function describe(code, identify)
   local info = util.funcinfo(code)
   local result, words = { uses = {}, upvalues = {} }, { info.params, tostring(info.isvararg) }
-  result.may_keep_state = may_keep_state(code)
+  result.caches = caches_of(code)
   for index = 1, info.upvalues do
     result.upvalues[util.funcuvname(code, index - 1)] = index
   end
@@ -133,7 +151,9 @@ local function describe(code, identify)
       for _, use in ipairs(nested.uses) do
         inherit(result, use)
       end
-      result.may_keep_state = result.may_keep_state or nested.may_keep_state
+      for place in pairs(nested.caches) do -- the others are local variables of this function
+        result.caches[place] = result.caches[place] or result.upvalues[place] and true
+      end
       constant = nested.text
     end
     words[#words + 1] = tostring(identify(constant))

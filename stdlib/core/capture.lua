@@ -66,6 +66,9 @@ local function resolve(fn, code, use)
   local value, name
   if use.module then
     value, name = M.require(use.module), use.module
+    if M.unknowns[value] then -- the run has not loaded it, so no step has used any of its fields
+      return value, name, false
+    end
   else
     value, name = native.upvalue(fn, code.upvalues[use.upvalue]), use.upvalue
   end
@@ -100,7 +103,7 @@ local function open_function(fn, add, seen)
     code = describe(fn, M.snapshot)
     code.shape, codes[info.proto] = 'function ' .. node(code.text), code
   end
-  seen.may_keep_state = seen.may_keep_state or code.may_keep_state and info.source:find '^@'
+  seen.may_cache = seen.may_cache or next(code.caches) and info.source:find '^@'
   for _, use in ipairs(code.uses) do
     if not use.is_any_library then
       local value, name = resolve(fn, code, use)
@@ -188,7 +191,7 @@ end
 function M.snapshot_of_use(fn, reads, earlier_reads)
   local seen = { reads = reads }
   local snapshot = visit(fn, seen)
-  if reads and seen.may_keep_state and seen[native.parameters] then
+  if reads and seen.may_cache and seen[native.parameters] then
     return visit(fn, { reads = earlier_reads })
   end
   return snapshot

@@ -197,7 +197,11 @@ resume_tests() {
   done
   RUNBOOK_TEST_RESUME=$place "$@"
 }
-prove_resume_checkouts() { resume_tests postgres node --test && resume_tests checkout node --test; }
+prove_resume_checkouts() {
+  for where in postgres checkout; do
+    resume_tests "$where" node --test tests/engine/session/changed_variables_test.mjs tests/engine/session/parameter_users_test.mjs || return
+  done
+}
 prove_resume_nomad() {
   for where in $(printf '%s\n' nomad to_nomad from_nomad | sample); do
     resume_tests "$where" on_nomad node --test --test-concurrency=1 || return

@@ -17,10 +17,14 @@ struct UsedValues {
   bool has_all_parameters = false;     ///< it has listed or encoded them, or that is unknown
   std::set<std::string> parameters{};  ///< of the run's own recipe
   std::set<std::string> variables{};   ///< each has a record in kInheritedVariable
+  /// The parameters that any code of the session had read by then, from which its values may be
+  /// derived. It has "*" once they have been listed or encoded.
+  std::set<std::string> read_in_session{};
 
   bool operator==(const UsedValues&) const = default;
 };
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(UsedValues, has_all_parameters, parameters, variables)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(UsedValues, has_all_parameters, parameters, variables,
+                                   read_in_session)
 
 struct VariableVersion {
   Sequence since = 0;

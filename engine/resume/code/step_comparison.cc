@@ -13,6 +13,7 @@
 #include "engine/journal/records/kinds.h"
 #include "engine/resume/code/inserted_steps.h"
 #include "engine/resume/code/same_code.h"
+#include "engine/resume/code/step_values.h"
 #include "engine/step/replay/fixed_approvals.h"
 #include "engine/step/values/variables.h"
 
@@ -378,6 +379,11 @@ ComparedSteps StepComparison::compare_with_parameters(const Json& earlier) {
       result.findings[path].differences = std::move(differences);
     }
   }
+  const StepValues values(state_);
+  std::erase_if(result.unreached, [&](const std::string& path) {
+    const StepState* step = state_.find_step(path);
+    return step != nullptr && values.precedes_reads(*step, earlier);
+  });
   return result;
 }
 

@@ -65,6 +65,16 @@ ParameterReads StepValues::parameters_of(const StepState& step) const {
   return reads;
 }
 
+bool StepValues::precedes_reads(const StepState& step, const Json& parameters) const {
+  const auto is_changed = [&parameters](const std::string& name) {
+    return name == "*" || parameters.contains(name);
+  };
+  const Entry* entry = find(step);
+  return entry != nullptr && entry->so_far && parameters_of(step).own &&
+         std::ranges::none_of(*entry->so_far, is_changed) &&
+         std::ranges::none_of(entry->values.read_in_session, is_changed);
+}
+
 ParameterReads::Names StepValues::parameters_of_setup() const {
   const std::optional<UsedValues> setup = records::kSetupValues.find(state_);
   ParameterReads::Names names(std::in_place);

@@ -6,6 +6,7 @@
 #include <set>
 #include <string>
 
+#include "engine/base/json.h"
 #include "engine/journal/records/used_values.h"
 
 namespace runbook {
@@ -25,6 +26,8 @@ class StepValues {
   const UsedValues* of(const StepState& step) const;
   ParameterReads parameters_of(const StepState& step) const;
   ParameterReads::Names parameters_of_setup() const;
+  /// Returns whether the step certainly finished before any code read one of these parameters.
+  bool precedes_reads(const StepState& step, const Json& parameters) const;
 
  private:
   struct Entry {

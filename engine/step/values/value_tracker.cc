@@ -171,6 +171,7 @@ void ValueTracker::watch_parameters() {
 }
 
 void ValueTracker::add_parameter(const Scope* scope, const std::optional<std::string>& name) {
+  read_in_session_.insert(name.value_or("*"));
   if (scope == nullptr) {
     unattributed_read_ = session_.state().last;
   }
@@ -212,6 +213,7 @@ void ValueTracker::end_step(const StepState& step) {
   // A probe can finish the attempt of an earlier session.
   const bool is_unknown = step.session != state.sessions || unattributed_read_ >= step.started;
   values.has_all_parameters = values.has_all_parameters || (is_unknown && watches_parameters_);
+  values.read_in_session = read_in_session_;
   if (values != last_recorded_) {
     session_.journal.append(records::kStepValues.event(values, std::to_string(state.last + 1)));
     last_recorded_ = std::move(values);

@@ -32,7 +32,7 @@ class ValueTracker {
   explicit ValueTracker(Session& session) : session_(session) {}
   static ValueTracker& of(Session& session);
 
-  /// Call it before --rerun or --from discards any record.
+  /// Call it before --rerun discards any record.
   void begin_session(Corrections corrections);
 
   /// Returns the run's value of the variable, unless the present one applies or there is none.
@@ -69,7 +69,8 @@ class ValueTracker {
   std::map<std::string, Json> recorded_;  ///< by variable: a result of `env` other than a default
   std::map<std::string, bool> fingerprinted_;               ///< the results of record_fingerprint()
   std::unordered_map<std::string, UsedValues> unfinished_;  ///< by path, for all attempts
-  std::optional<UsedValues> setup_;                         ///< while one runs
+  std::set<std::string> read_in_session_;
+  std::optional<UsedValues> setup_;  ///< while one runs
   std::optional<UsedValues> last_recorded_ = UsedValues();
   Sequence unattributed_read_ = 0;  ///< the last event before it
 };

@@ -12,7 +12,7 @@ local function fund(q) put(q.amount) end`;
 const step = (name, body) => `step('${name}', function() ${body} end)`;
 
 async function failed(t, steps, params = PARAMS) {
-  const project = new InputProject(t, `${HELPERS}\n${steps}\nstep('check', verify)`, {}, params);
+  const project = new InputProject(t, `${HELPERS}\n${steps}\nstep('check', verify)`, { 'lib/other.lua': "return { name = 'b' }" }, params);
   project.write('r.lua', `local p = ${project.read('r.lua')}`);
   return project.failAndCorrect({});
 }
@@ -27,6 +27,10 @@ const CASES = {
   'a helper that reads another one': [step('deploy', 'deploy(p)'), []],
   'a table that contains them': [`local c = { p = p } local function go(c) deploy(c.p) end ${step('deploy', 'go(c)')}`, []],
   'a setup that reads another one': [`local function name(q) return q.name end local n = setup(function() return name(p) end) ${step('deploy', 'put(n)')}`, []],
+  'a setup with a library that was never loaded': [`local n = setup(function() return p.name or require('other').name end) ${step('deploy', 'put(n)')}`, []],
+  'a step that cannot be evaluated, but precedes every read': [`if attach('r.lua').size > 0 then ${step('deploy', 'deploy(p)')} end`, []],
+  'a helper with a local counter': [`local function count(q) local n = 0 local function add() n = n + 1 end add() return q.name .. n end
+    ${step('fund', 'fund(p)')} ${step('after', 'put(count(p))')}`, ['fund']],
   'a wait': ["local function name(q) return q.name end wait_until('ready', function() return name(p) end)", []],
   'one of three steps': [step('before', 'deploy(p)') + step('fund', 'fund(p)') + step('after', 'deploy(p)'), ['fund']],
   'one of the concurrent items': ["each('all', { 'a', 'b', 'c' }, { jobs = 3 }, function(k) put(k); (k == 'b' and fund or deploy)(p) end)", ['all/b']],
@@ -40,6 +44,8 @@ const CASES = {
   'inheritance': [`local c = setmetatable({}, { __index = p }) ${step('fund', 'fund(c)')}`, ['fund']],
   'a cached value': [`local cached local function amount(q) cached = cached or q.amount return cached end
     ${step('first', 'put(amount(p))')} ${step('second', 'put(amount(p))')}`, ['first', 'second']],
+  'a cached entry': [`local cache = {} local function get(q, k) cache[k] = cache[k] or q[k] return cache[k] end
+    ${step('first', "put(get(p, 'amount'))")} ${step('second', "put(get(p, 'amount'))")}`, ['first', 'second']],
   'a cached field': [`local c = { p = p } function c:amount() self.n = self.n or self.p.amount return self.n end
     ${step('first', 'put(c:amount())')} ${step('second', 'put(c:amount())')}`, ['first', 'second']],
 };
@@ -52,6 +58,11 @@ describe('the stop and the later warning name the same steps', { concurrency: 2 
       assert.deepEqual(named(await project.exits(0, 'resume', '-p', 'amount=2', '--may-change', 'amount'), /has changed since/), users);
     });
   }
+});
+
+test('a step that cannot be evaluated may have a derived value', async (t) => {
+  const project = await failed(t, `local n = p.amount if attach('r.lua').size > 0 then ${step('fund', 'put(n)')} end`);
+  assert.deepEqual(named(await project.exits(12, 'resume', '-p', 'amount=2'), /old value/), ['fund']);
 });
 
 test('items that read the same parameters share one record', async (t) => {

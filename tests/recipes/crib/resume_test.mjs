@@ -104,3 +104,13 @@ test('04 fails if its jobs were created again, and the command in its hint delet
   await project.run(0, 'resume', '--rerun', 'delete jobs');
   assert.deepEqual((await project.sideEffects()).nodes.map((node) => node.jobs), [0, 0, 0, 0, 0]);
 }));
+
+test('another fund_to outdates only the steps that have read it', () => inProject(async (project) => {
+  await project.start(runbook, ...CONTRACTS, '--until', 'configure the forwarder').ended;
+  const { output } = await project.run(12, 'resume', '-p', 'fund_to=0.07 ether');
+  assert.match(output, /fund_to was \d+ when the run was started, but is now 70000000000000000\b/);
+  assert.match(output, /check the balance/);
+  assert.doesNotMatch(output, /old value: .*"(deploy|configure|compare|set|read) |has changed since/);
+  const resumed = await project.run(0, 'resume', '-p', 'fund_to=0.07 ether', '--may-change', 'fund_to');
+  assert.doesNotMatch(resumed.output, /has changed since "(?!check the balance)/);
+}));
