@@ -25,6 +25,7 @@ const SCRIPTS = [
   ['[ "$(touch a)" = failed ] || false', '$(...)'],
   ['touch a; while read -r line; do :; done <missing', 'touch'],
   ['touch a\nif then', 'touch'],
+  ['touch a; (:) <missing', 'touch'],
   ['trap : DEBUG; touch a; false', '...'],
   ['[ "$(echo a)" = b ] || exit 1', ''],
   ['test "$(echo a)" = b', ''],

@@ -33,9 +33,9 @@ const WRAPPERS = [
 const USES = [
   (c) => `! ${c}; :`, (c) => `${c} || :`, (c) => `if ! ${c}; then :; fi`, (c) => `${c} | grep -q absent || :`,
   (c) => `test -e absent || ${c} | false || :`, (c) => `${c} & wait`, (c) => `( ${c} ) & wait`, (c) => `echo | { ${c}; }`,
-  (c) => `[ "$(${c})" = absent ] || :`, (c) => `if [[ -n $(${c}) ]]; then :; fi`, (c) => `cd ".$(${c})"`,
+  (c) => `[ "$(${c})" = absent ] || :`, (c) => `if [[ -n $(${c}) ]]; then :; fi; :`, (c) => `cd ".$(${c})"`,
   (c) => `for word_ in $(${c}); do :; done`, (c) => `case $(${c}) in *) ;; esac`, (c) => `read -r line <<<"$(${c})"`,
-  (c) => `read -r line < <(${c}) || :`, (c) => `:; while read -r line; do :; done < <(${c})`, (c) => `set -- $(${c})`,
+  (c) => `read -r line < <(${c}) || :`, (c) => `:; while read -r line; do :; done < <(${c}); :`, (c) => `set -- $(${c})`,
   (c) => `grep -q absent <<<"$(${c})" || :`, (c) => `nothing() { :; }; nothing "$(${c})"`, (c) => `export OUT=$(${c})`,
   (c) => `set +e; ( ${c} ); set -e`, (c) => `( set +e; ${c} )`, (c) => `eval '${c.replaceAll("'", "'\\''")}'`,
   (c) => `for i in {1..9}; do grep -q absent /dev/null || :; done; ${c}`, (c) => `set +T; ( ${c} )`,
@@ -44,7 +44,7 @@ const USES = [
 // Failures that are not a command's.
 const ENDINGS = [
   'exit 1', 'test -e absent', 'echo "$absent"', 'while read -r line; do :; done <absent', '\nif then', '\necho "open',
-  '( : ) <absent', 'n=$((1 / 0))\nexit 1', 'exec ./fail', 'source absent', '(exit 1) | (:)',
+  'n=$((1 / 0))\nexit 1', 'exec ./fail', 'source absent', '(exit 1) | (:)',
 ];
 
 /** Returns a script that fails. If `isOneCommand`, its only command outside the shell is the failed one. */
