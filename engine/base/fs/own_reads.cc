@@ -58,7 +58,7 @@ FileDescriptor announce_read(const std::filesystem::path& path) {
     return {};
   }
   const std::string name =
-      fmt::format("{}{}-{}", announcement_prefix(status), ::getpid(), ++announcer().count);
+      fmt::format("{}{}.{}", announcement_prefix(status), ::getpid(), ++announcer().count);
   FileDescriptor file(
       ::openat(directory, name.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
   if (file.valid()) {

@@ -25,7 +25,8 @@ FileDescriptor request_announcements(const std::filesystem::path& state_director
 [[nodiscard]] FileDescriptor announce_read(const std::filesystem::path& path);
 
 bool is_announcement(std::string_view name);
-/// Returns how the names of the announcements for the file with this status begin.
+/// Returns how the names of the announcements for the file with this status begin. It ends
+/// with their last hyphen.
 std::string announcement_prefix(const struct stat& status);
 
 }  // namespace runbook

@@ -25,19 +25,25 @@ class AnnouncedReads {
 
   bool empty() const { return open_.empty(); }
   void begin(std::string announcement) { open_.try_emplace(std::move(announcement)); }
-  void end(const std::string& announcement) { open_.erase(announcement); }
+
+  /// If several processes read one file, another's announcement may hold the read of this one.
+  void end(const std::string& announcement) {
+    const auto ended = open_.extract(announcement);
+    if (ended && !ended.mapped()) {
+      const std::string prefix = announcement.substr(0, announcement.rfind('-') + 1);
+      if (std::optional<Read>* read = find(prefix, true)) {
+        read->reset();
+      }
+    }
+  }
 
   /// Returns whether an announcement explains this read of the file with this status.
   bool withhold(const struct stat& status, Read read) {
-    const std::string prefix = announcement_prefix(status);
-    for (auto next = open_.lower_bound(prefix);
-         next != open_.end() && next->first.starts_with(prefix); ++next) {
-      if (!next->second) {
-        next->second = std::move(read);
-        return true;
-      }
+    std::optional<Read>* unused = find(announcement_prefix(status), false);
+    if (unused != nullptr) {
+      *unused = std::move(read);
     }
-    return false;
+    return unused != nullptr;
   }
 
   /// Returns the reads whose announcements have not ended, and which may thus be a command's.
@@ -53,6 +59,16 @@ class AnnouncedReads {
   }
 
  private:
+  std::optional<Read>* find(const std::string& prefix, bool has_read) {
+    for (auto next = open_.lower_bound(prefix);
+         next != open_.end() && next->first.starts_with(prefix); ++next) {
+      if (next->second.has_value() == has_read) {
+        return &next->second;
+      }
+    }
+    return nullptr;
+  }
+
   std::map<std::string, std::optional<Read>> open_;
 };
 
