@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
+import { applying } from '../../support/advice.mjs';
 import { Project } from '../../support/project.mjs';
 import { TerminalRun } from '../../support/terminal_run.mjs';
 
@@ -22,7 +23,7 @@ test('the report names the recipients of the old value, and its command repeats 
   const output = await project.exits(12, 'resume');
   assert.match(output, /passed to "key", and possibly/);
   assert.doesNotMatch(output, /zq81/);
-  await project.exits(0, ...output.match(/runbook (.* --from key)/)[1].split(' '), '--yes');
+  await project.exits(0, ...applying(output).split(' ').slice(1));
   assert.equal(project.read('keys'), 'zq81-wrong\nzq81-right\n');
 });
 
@@ -77,18 +78,19 @@ test('a corrected secret is guarded again once it is used', async (t) => {
 
 test("the report's command keeps the typed options", async (t) => {
   const project = await corrected(t);
-  const command = async (...flags) => (await project.exits(12, 'resume', ...flags)).match(/runbook (resume .*--may-change.*)/)[1].split(' ');
+  const command = async (...flags) => (await project.exits(12, 'resume', ...flags))
+    .match(/runbook (resume .*--may-change.*)/)[1].replaceAll('--ANSWER', '--reuse').split(' ');
   await project.exits(0, ...await command('--dry-run'));
   await project.exits(0, ...await command('--rerun', 'key'));
   assert.equal(project.read('keys'), 'zq81-wrong\nzq81-right\n');
 });
 
-test('the first command applies a secret together with an edit', async (t) => {
+test('the plan applies a secret together with an edit', async (t) => {
   const project = await corrected(t, 'idempotent = true');
   project.write('r.lua', project.read('r.lua').replace("'true', reads = true", "'touch prepared', idempotent = true"));
   const output = await project.exits(12, 'resume');
   assert.match(output, /Also, the code of "prepare" has changed/);
   assert.doesNotMatch(output, /--rerun STEP/);
-  await project.exits(0, ...output.match(/runbook (resume .*)/)[1].split(' '));
+  await project.exits(0, ...applying(output).split(' ').slice(1));
   assert.deepEqual([project.exists('prepared'), project.read('keys')], [true, 'zq81-wrong\nzq81-right\n']);
 });

@@ -5,19 +5,19 @@ import { describe } from 'node:test';
 import { KUBECONFIG, Project } from '../../support/project.mjs';
 import { CHECKOUTS, EVERYWHERE, SAME_DIRECTORY, test, testIn } from '../../support/resume_place.mjs';
 import { checkout, COMMIT, corrected } from '../files/inputs/checkout.mjs';
-import { advice, InputProject } from '../files/inputs/project.mjs';
+import { InputProject, keeping } from '../files/inputs/project.mjs';
 
 const FIX = `printf new >conf; ${COMMIT} -a`;
 const FILES = { conf: 'old', build: 'git show HEAD:conf >out' };
 const BUILD = "step('build', function() change 'sh build' end)";
 const PLAIN = "step('build', function() change ':' end)";
 
-testIn(CHECKOUTS, 'a committed fix asks about a script that has run Git, and the first command builds the new commit', async (t) => {
+testIn(CHECKOUTS, 'a committed fix asks about a script that has run Git, and the plan builds the new commit', async (t) => {
   const project = await corrected(t, BUILD, FIX, FILES);
   await project.exits(11, 'resume');
   const report = await project.exits(11, 'resume');
   assert.match(report, /"build" ran while Git was used, before HEAD moved/);
-  await project.follow(0, advice(report)[0]);
+  await project.applyChange(report);
   assert.equal(project.read('out'), 'new');
 });
 
@@ -25,7 +25,7 @@ test('one command keeps all steps that have run Git, until HEAD moves again', as
   const project = await corrected(t, `${BUILD} step('log', function() change 'git log' end)`, `${FIX}; rm online`, FILES);
   const report = await project.exits(11, 'resume');
   assert.match(report, /"build", "log" ran while Git/);
-  await project.follow(1, advice(report).find((line) => line.includes('--reuse')));
+  await project.follow(1, keeping(report));
   await project.exits(1, 'resume');
   await project.sh(COMMIT);
   await project.exits(11, 'resume');

@@ -4,7 +4,7 @@ import test from 'node:test';
 
 import { advice as printed } from '../../../support/advice.mjs';
 import { choiceWith, serve, status } from '../../web/server.mjs';
-import { advice, InputProject } from './project.mjs';
+import { advice, applying, InputProject, planIn } from './project.mjs';
 
 const PAY = "process.run { 'sh', '-c', 'echo paid >>ledger; test -e online' }";
 
@@ -28,7 +28,7 @@ test('a failed command has three choices, which include call-done, and status ha
 test('a subcommand is not taken for a directory', async (t) => {
   const steps = "step('root', function() process.sh 'echo req' end) step('s', function() change 'false' end)";
   const project = await new InputProject(t, steps, { 'req/a': 'old' }).failAndCorrect({ 'req/a': 'new' });
-  assert.doesNotMatch(advice(await project.exits(1, 'resume')).join(), /--rerun|--from/);
+  assert.doesNotMatch(advice(await project.exits(1, 'resume')).join(), /--rerun|--ANSWER/);
 });
 
 test('an edit of an untracked file outdates the item that has read it, and not a step that has listed it', async (t) => {
@@ -39,8 +39,9 @@ test('an edit of an untracked file outdates the item that has read it, and not a
   await project.sh('sleep 0.02; sed -i "s/bad/good b/" req/b.cnf');
   const output = await project.exits(11, 'resume');
   assert.match(output, /RB1227 +req\/b.cnf has changed since it was read while "request\/b" ran\n/);
-  assert.match(advice(output).at(-1), /--from request\/b --yes +#/);
-  await project.exits(0, 'resume', '--rerun', 'request/b');
+  assert.match(planIn(output), /--ANSWER request\/b/);
+  assert.doesNotMatch(output, /"list" is outdated|request\/a/);
+  await project.follow(0, applying(output, ['list', 'sign/a']));
   assert.deepEqual(project.lines('signed'), ['good a', 'good b']);
 });
 
@@ -53,7 +54,7 @@ test('a rerun stops for the part of an unfinished item that has used the old res
   await project.exits(11, 'resume');
   const output = await project.exits(11, 'resume', '--rerun', 'read');
   assert.match(output, /text has changed since "t\/a\/render" used it/);
-  await project.follow(0, advice(output)[0]);
+  await project.applyChange(output);
 });
 
 test('after a kill, the first printed command is not a mark', async (t) => {

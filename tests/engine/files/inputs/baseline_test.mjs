@@ -4,7 +4,7 @@ import { describe } from 'node:test';
 
 import { CHECKOUTS, EVERYWHERE, PLACE, SAME_DIRECTORY, test, testIn } from '../../../support/resume_place.mjs';
 import { checkout, COMMIT } from './checkout.mjs';
-import { advice } from './project.mjs';
+import { keeping } from './project.mjs';
 
 const step = (name, script) => `step('${name}', function() change [[${script}]] end)`;
 const use = (script) => step('use', script);
@@ -31,7 +31,6 @@ async function changed(t, { steps = use('cat conf'), before = ':', change = 'ech
 }
 
 const killed = (situation) => ({ ...situation, last: KILL, code: 137 });
-const reuseIn = (report) => advice(report).find((line) => /^runbook resume \S+ +--reuse/.test(line));
 
 describe('a resume asks, and one printed command gets past', { concurrency: 2 }, () => {
   const WRITE = "step('write', function() fs.write('conf', 'own') end)";
@@ -51,16 +50,16 @@ describe('a resume asks, and one printed command gets past', { concurrency: 2 },
     'an ignored file': ENV,
     'a deleted ignored file': { ...ENV, change: 'rm .env', finding: /\.env was deleted after it was read while "use" ran/ },
     'a file that the run has appended to': { ...ENV, steps: use('cat .env; echo address >>.env') },
-    'a file that the run has overwritten': { steps: `step('read', function() fs.read 'conf' end) ${WRITE}`, finding: /since "read" used it/ },
+    'a file that the run has overwritten': { steps: `step('read', function() return fs.read 'conf' end) ${WRITE}`, finding: /since "read" used it/ },
     'an encrypted file': { change: "echo 'token: ENC[AES256_GCM,data:AA==]' >conf" },
     'a file with a secret and settings': {
       ...ENV, before: 'echo very-private | tee token.log >.env; echo port=1 >>.env', steps: `secret('token', { file = 'token.log' }) ${ENV.steps}`, change: 'sed -i s/1/2/ .env',
     },
     'a file beside a running service': { steps: `${use('cat conf')} ${service(':')}` },
     'a file that an open manual step does not name': { last: "manual('edit', { text = 'Confirm the change in conf.d/conf and reconf' })", code: 10, flags: ' --approve edit' },
-    'a deleted input of a module': { steps: "step('use', function() fs.read 'conf' end)", change: 'rm conf', finding: /conf was deleted after "use" used it/, places: CHECKOUTS },
+    'a deleted input of a module': { steps: "step('use', function() fs.copy('conf', 'out') end)", change: 'rm conf', finding: /conf was deleted after "use" used it/, places: CHECKOUTS },
     'an outside file that a module has read': {
-      before: `echo old >${OUTSIDE}`, steps: "step('use', function() fs.read(env 'OUTSIDE') end)", change: `echo new >${OUTSIDE}`, finding: /\.outside has changed/,
+      before: `echo old >${OUTSIDE}`, steps: "step('use', function() fs.copy(env 'OUTSIDE', 'out') end)", change: `echo new >${OUTSIDE}`, finding: /\.outside has changed/,
     },
     'a link that points to another file': { before: 'ln -s conf link.log', steps: use('cat link.log'), change: 'ln -sf site/a link.log', finding: /link\.log has changed since it was read while "use" ran/ },
     'an ignored link in a listed directory': {
@@ -121,7 +120,7 @@ describe('a resume asks, and one printed command gets past', { concurrency: 2 },
       const project = await changed(t, situation);
       const report = await project.exits(11, 'resume');
       assert.match(report, situation.finding ?? /conf has changed since it was read while "use" ran/);
-      await project.follow(0, reuseIn(report).replace(/ +#.*/, situation.flags ?? ''));
+      await project.follow(0, keeping(report) + (situation.flags ?? ''));
     });
   }
 });
@@ -223,28 +222,26 @@ describe('a gate covers every tracked file', { concurrency: 2 }, () => {
   for (const [name, change] of [['an edit', 'echo new >conf'], ['a commit', `echo new >conf; ${COMMIT} -a`], ['a new file', 'touch site/conf; git add site']]) {
     testIn(EVERYWHERE, `${name} after the approval needs another one`, async (t) => {
       const project = await changed(t, { ...APPROVED, change });
-      const report = await project.exits(11, 'resume');
-      assert.match(report, /conf has changed since the approval of "go"/);
-      await project.follow(10, advice(report)[0]);
+      assert.match(await project.exits(10, 'resume'), /conf has changed since the approval of "go"/);
       await project.exits(0, 'resume', '--approve', 'go');
     });
   }
 
   for (const [name, change] of [['an unrelated commit', `touch notes; git add notes; ${COMMIT}`], ['a fix of a script', 'echo true >site/a']]) {
-    testIn(EVERYWHERE, `one printed command keeps the approval after ${name}`, async (t) => {
+    testIn(EVERYWHERE, `--reuse keeps the approval after ${name}`, async (t) => {
       const project = await changed(t, { ...APPROVED, change });
-      await project.follow(0, reuseIn(await project.exits(11, 'resume')));
+      await project.exits(0, 'resume', '--reuse', 'go');
     });
   }
 
   test('so does a commit in another checkout', async (t) => {
     const project = await changed(t, { ...APPROVED, change: `echo new >conf; ${COMMIT} -a` });
-    assert.match(await project.follow(11, `${CLONE}; runbook resume --accept-changes`), /conf has changed since the approval/);
+    assert.match(await project.follow(10, `${CLONE}; runbook resume --accept-changes`), /conf has changed since the approval/);
   });
 
   test('so does an edit when Git can no longer read the checkout', async (t) => {
     const project = await changed(t, APPROVED);
-    assert.match(await project.follow(11, 'echo damaged >.git/index; runbook resume'), /conf has changed since the approval/);
+    assert.match(await project.follow(10, 'echo damaged >.git/index; runbook resume'), /conf has changed since the approval/);
   });
 
   for (const [approve, places] of [['runbook resume --approve go', EVERYWHERE], ['runbook approve @last go; runbook resume', CHECKOUTS]]) {

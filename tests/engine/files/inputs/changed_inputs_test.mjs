@@ -5,7 +5,7 @@ import test from 'node:test';
 import { KUBECONFIG } from '../../../support/project.mjs';
 import { TerminalRun } from '../../../support/terminal_run.mjs';
 import { serve, status } from '../../web/server.mjs';
-import { advice, InputProject } from './project.mjs';
+import { advice, applying, flagsOf, InputProject, keeping, planIn } from './project.mjs';
 
 const CONFIGURE = `each('configure', { 'a', 'b', 'c' }, function(host)
   fs.copy('conf', host)
@@ -16,21 +16,21 @@ const CHECK = "step('check', verify)";
 const hosts = (project) => ['a', 'b', 'c'].map((host) => project.read(host));
 const corrected = (t, steps) => new InputProject(t, steps).failAndCorrect();
 
-test('a resume names the file and its steps, and the recommended command updates every host', async (t) => {
+test('a resume names the file and its steps, and the plan updates every host', async (t) => {
   const project = await corrected(t, CONFIGURE);
   const finding = /conf has changed since "configure\/a", "configure\/b" used it/;
   assert.match(await project.exits(0, 'resume', '--dry-run'), finding);
   await project.exits(11, 'resume');
   const report = await project.exits(11, 'resume');
   assert.match(report, finding);
-  assert.match(advice(report)[0], /--from configure +# recommended/);
-  await project.follow(0, advice(report)[0]);
+  assert.equal(flagsOf(planIn(report)), '--ANSWER configure');
+  await project.applyChange(report);
   assert.deepEqual(hosts(project), ['new', 'new', 'new']);
 });
 
 test('--reuse holds until the file changes again, and restoring the file also answers', async (t) => {
   const project = await corrected(t, `${CONFIGURE} gate 'go'`);
-  await project.follow(10, advice(await project.exits(11, 'resume'))[1]);
+  await project.follow(10, keeping(await project.exits(11, 'resume')));
   await project.exits(10, 'resume');
   project.write('conf', 'newer');
   await project.exits(11, 'resume');
@@ -46,21 +46,21 @@ test('a rerun of one step leaves the question about the others', async (t) => {
   assert.deepEqual(hosts(project), ['new', 'old', 'new']);
 });
 
-test('a terminal recommends applying the change', async (t) => {
+test('a terminal asks once about a loop', async (t) => {
   const project = await corrected(t, CONFIGURE);
   const terminal = new TerminalRun(project, ['resume']);
-  await terminal.answer(/\[f\]rom.*recommended/, 'f');
+  await terminal.answer(/"configure" is outdated/, 'e');
   await terminal.exits(0);
   assert.deepEqual(hosts(project), ['new', 'new', 'new']);
 });
 
-for (const [answer, expected] of [['--from', 'new'], ['--reuse', 'old']]) {
+for (const [answer, expected] of [['--rerun', 'new'], ['--reuse', 'old']]) {
   test(`the web UI asks, and takes the answer ${answer}`, async (t) => {
     const project = await corrected(t, CONFIGURE);
     const [server, { run }] = [await serve(project), await status(project)];
     await server.submit((await server.form(run, 'resume')).fields);
-    await server.shows(run, /conf has changed[^]*Apply the change…[^]*Reuse…/);
-    await server.act(run, 'resume', '', { 'c.1': answer });
+    await server.shows(run, /conf has changed[^]*Decide…/);
+    await server.act(run, 'resume', '', { 'verdict.1': answer });
     await server.shows(run, /Succeeded/);
     assert.deepEqual(hosts(project), [expected, expected, 'new']);
   });
@@ -75,16 +75,15 @@ const LIST = { list: '0xab\n0xc\n' };
 
 test('a corrected list is read again, and nobody is paid twice', async (t) => {
   const project = await new InputProject(t, fund(), LIST).failAndCorrect({ list: '0xab\n0xcd\n' });
-  const commands = advice(await project.exits(11, 'resume'));
-  assert.match(commands[0], /--rerun read .*keeps "fund\/0xab"/);
-  assert.doesNotMatch(commands.join(), /rewind/);
-  await project.follow(0, commands[0]);
+  const report = await project.exits(11, 'resume');
+  assert.deepEqual(advice(report).map(flagsOf), ['--ANSWER read']);
+  await project.applyChange(report);
   assert.deepEqual(project.lines('paid'), ['0xab', '0xcd']);
 });
 
 test('a paid item whose key was corrected is not paid again unasked', async (t) => {
   const project = await new InputProject(t, fund(), LIST).failAndCorrect({ list: '0xAB\n0xcd\n' });
-  assert.match(await project.follow(11, advice(await project.exits(11, 'resume'))[0]), /no longer has "fund\/0xab",/);
+  assert.match(await project.follow(11, applying(await project.exits(11, 'resume'))), /no longer has "fund\/0xab",/);
   await project.exits(11, 'resume');
   await project.exits(0, 'skip', '@last', 'fund/0xAB', '--reason', 'paid', '--allow-unknown-step');
   await project.exits(0, 'resume', '--reuse', 'fund/0xab');
@@ -103,13 +102,13 @@ test('a rerun asks the gates again, although the stopped command had approved th
   const project = new InputProject(t, fund("gate 'go'"), LIST);
   await project.exits(1, 'run', 'r.lua', '--approve', 'go');
   project.write('list', '0xab\n0xcd\n');
-  await project.follow(10, advice(await project.exits(11, 'resume', '--approve', 'go'))[0]);
+  await project.follow(10, applying(await project.exits(11, 'resume', '--approve', 'go')));
 });
 
 test('a gate shows the plan of the file that is deployed', async (t) => {
   const steps = `${READ} gate('go', { show = { plan = text } }) step('deploy', function() fs.copy('conf', 'live') end)`;
   const project = await new InputProject(t, steps).failAndCorrect(undefined, 10);
-  assert.match(await project.follow(10, advice(await project.exits(11, 'resume', '--approve', 'go'))[0]), /plan: new/);
+  assert.match(await project.exits(10, 'resume', '--approve', 'go'), /plan: new/);
   assert.ok(!project.exists('live'));
 });
 
@@ -122,10 +121,10 @@ const UNSAFE = {
   'a step that passes the content on': `${READ} step('parse', function() return text end) each('e', { 1 }, function() change ':' end)`,
 };
 for (const [name, steps] of Object.entries(UNSAFE)) {
-  test(`nothing is recommended: ${name}`, async (t) => {
-    const commands = advice(await (await corrected(t, `${steps} ${CHECK}`)).exits(11, 'resume')).join('\n');
-    assert.match(commands, /--from .* --yes/);
-    assert.doesNotMatch(commands, /recommended/);
+  test(`nothing is repeated unasked: ${name}`, async (t) => {
+    const report = await (await corrected(t, `${steps} ${CHECK}`)).exits(11, 'resume');
+    assert.match(advice(report).map(flagsOf).join('\n'), /^--ANSWER .*$/);
+    assert.doesNotMatch(planIn(report), /--rerun/);
   });
 }
 
@@ -190,14 +189,14 @@ test('a kill outside a side effect does not hide a later correction', async (t) 
   end)`;
   const project = await new InputProject(t, steps).failAndCorrect({}, null);
   await project.sh('while test -s .runbook/runs/*/children.lock; do sleep 0.05; done; sleep 0.05; printf new >conf');
-  await project.exits(11, 'resume');
+  assert.match(await project.exits(0, 'resume'), /conf has changed.*so this resume repeats "read"/);
 });
 
 test('in another checkout, only a file that Git does not ignore is compared', async (t) => {
   const project = new InputProject(t, `${READ} step('local', function() fs.read 'ignored' end) ${CHECK}`);
   await project.sh('mkdir a; mv r.lua conf a; cd a; git init -q; echo ignored >.gitignore; echo a >ignored');
   await project.follow(1, 'cd a; runbook run r.lua');
-  const report = await project.follow(11, 'cp -r a b; rm -r a; cd b; echo b | tee conf >ignored; runbook resume');
+  const report = await project.follow(1, 'cp -r a b; rm -r a; cd b; echo b | tee conf >ignored; runbook resume');
   assert.deepEqual([...new Set(report.match(/\w+(?= has changed since)/g))], ['conf']);
 });
 
@@ -215,7 +214,7 @@ test('templates, manifest directories and the inputs of a library are compared',
   await project.failAndCorrect({ conf: 'new', book: 'new', 'manifests/b.yaml': 'kind: B' });
   const report = await project.exits(11, 'resume');
   assert.match(report, /book has changed since "put"[^]*conf has changed since "render"[^]*manifests\/\*\S+ has changed since "diff"/);
-  await project.follow(0, advice(report)[0]);
+  await project.applyChange(report);
 });
 
 test('similar steps share one record', async (t) => {

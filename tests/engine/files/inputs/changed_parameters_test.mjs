@@ -22,14 +22,14 @@ test('the report names the users of the old value, and its command finishes the 
   const project = await failed(t);
   const output = await project.exits(12, 'resume', '-p', 'tag=v 2', '-p', 'site=b');
   assert.match(output, /Finished with the old value: "build"\. A rerun does not undo/);
-  assert.doesNotMatch(await project.follow(0, commands(output)[0]), /used it|old result|old value/);
+  assert.doesNotMatch(await project.applyChange(output), /used it|old result|old value/);
   assert.deepEqual([project.read('live'), project.read('orders')], ['app:v 2', 'x\n']);
 });
 
 test('a value that no finished step has used repeats nothing', async (t) => {
   const project = await failed(t);
   const output = await project.exits(12, 'resume', '-p', 'site=b');
-  assert.doesNotMatch(output, /--rerun/);
+  assert.doesNotMatch(output, /--rerun|--ANSWER/);
   assert.doesNotMatch(await project.follow(0, commands(output)[0]), /used it/);
 });
 
@@ -48,7 +48,7 @@ for (const [name, steps] of Object.entries({
     assert.match(await project.exits(12, 'resume', '-p', 'site=b'), /No kept step/);
     const output = await project.exits(12, 'resume', '-p', 'tag=v2');
     assert.doesNotMatch(output, /No kept step/);
-    assert.doesNotMatch(await project.follow(0, commands(output).find((line) => /--rerun|--from/.test(line))), /warning/);
+    assert.doesNotMatch(await project.applyChange(output), /warning/);
     assert.equal(project.read('live'), 'v2');
   });
 }
@@ -65,18 +65,19 @@ test('the commands do not name the pipe of a process substitution', async (t) =>
   assert.doesNotMatch(commands(output).join(), /dev\/fd/);
 });
 
-test('a repeated payment follows status and the answer that keeps it', async (t) => {
+test('a payment is undecided, and starting over names it', async (t) => {
   const project = await failed(t, "step('pay', function() process.sh('echo ' .. p.tag) end)");
   const output = await project.exits(12, 'resume', '-p', 'tag=v2');
-  assert.match(output, /runbook show \S+ pay\n[^]*Mixes both values[^]*repeats "pay" \(not idempotent\)\.\n.*--from pay --yes\n[^]*a new run may repeat "pay"/);
+  assert.match(output, /"pay" is outdated; it is not idempotent[^]*--ANSWER pay\n[^]*a new run may repeat "pay"/);
   await project.follow(0, commands(output).at(-1));
 });
 
-test('a terminal\'s first answer also repeats the later steps, which may depend on a file', async (t) => {
+test('a terminal also asks about the later steps, which may depend on a file', async (t) => {
   const project = await failed(t, `step('build', function() fs.write('out', p.tag) end)
     step('upload', function() change 'cp out live' end)`);
   const terminal = new TerminalRun(project, ['resume', '-p', 'tag=v2']);
-  await terminal.answer(/value\?\s+\[f\]rom +applies .*repeats "build", "upload"; [^]*re\[u\]se/, 'f');
+  await terminal.answer(/"build" is outdated/, 'e');
+  await terminal.answer(/"upload" follows "build"/, 'e');
   await terminal.exits(0);
   assert.doesNotMatch(terminal.screen, /rewound to/);
   assert.equal(project.read('live'), 'v2');
@@ -111,11 +112,9 @@ test('the command that repeats a payment is complete', async (t) => {
 test('a terminal selects the steps that get the new value', async (t) => {
   const project = await failed(t, THROUGH_FILE);
   const terminal = new TerminalRun(project, ['resume', '-p', 'tag=v2']);
-  await terminal.answer(/\[s\]elect/, 's');
-  await terminal.shows(/2 order \(not idempotent\)[^]*numbers of the steps/);
-  terminal.press('4', 'Enter');
-  await terminal.expect('type numbers from 1 to 3');
-  terminal.press('1 3', 'Enter');
+  await terminal.answer(/"build" is outdated/, 'e');
+  await terminal.answer(/"order" follows "build"; it is not idempotent/, 'u');
+  await terminal.answer(/"upload" follows/, 'e');
   await terminal.exits(0);
   assert.deepEqual([project.read('live'), project.read('orders')], ['v2', 'x\n']);
 });
@@ -123,7 +122,7 @@ test('a terminal selects the steps that get the new value', async (t) => {
 test("a plan's command has the parameter", async (t) => {
   const project = await failed(t);
   const output = await project.exits(0, 'resume', '-p', 'tag=v 2', '--may-change', 'tag', '--dry-run');
-  await project.follow(0, commands(output).find((line) => line.includes('--rerun build')));
+  await project.follow(0, commands(output).find((line) => line.includes('--ANSWER build')).replaceAll('--ANSWER', '--rerun'));
   assert.equal(project.read('live'), 'app:v 2');
 });
 
@@ -131,7 +130,7 @@ test('the command covers a called recipe', async (t) => {
   const project = await failed(t, "run_recipe('child.lua', { tag = p.tag })", {
     'child.lua': "local p = recipe { params = { tag = param.string {} } } step('s', function() require('fs').write('live', p.tag) end)",
   });
-  await project.follow(0, commands(await project.exits(12, 'resume', '-p', 'tag=v2'))[0]);
+  await project.applyChange(await project.exits(12, 'resume', '-p', 'tag=v2'));
   assert.equal(project.read('live'), 'v2');
 });
 
@@ -140,15 +139,16 @@ test('--may-change alone warns, even at a terminal', async (t) => {
   const terminal = new TerminalRun(project, ['resume', '-p', 'tag=v2', '--may-change', 'tag']);
   await terminal.exits(0);
   assert.match(terminal.screen, /warning: p.tag has changed since "build" used it/);
-  await project.follow(0, commands(terminal.screen).at(-1));
+  await project.follow(0, commands(terminal.screen).at(-1).replaceAll('--ANSWER', '--rerun'));
   assert.equal(project.read('live'), 'app:v2');
 });
 
-for (const [key, code, live] of [['f', 0, 'app:v2'], ['u', 0, 'app:v1'], ['x', 12, 'app:v1']]) {
-  test(`a terminal continues from the report: ${key}`, async (t) => {
+for (const [keys, code, live] of [['ee', 0, 'app:v2'], ['u', 0, 'app:v1'], ['x', 12, 'app:v1']]) {
+  test(`a terminal continues from the report: ${keys}`, async (t) => {
     const project = await failed(t);
     const terminal = new TerminalRun(project, ['resume', '-p', 'tag=v2']);
-    await terminal.answer(/"build"[^]*Continue with the new value[^]*re\[u\]se +mixes both values/, key);
+    const entries = [/"build" is outdated/, /"deploy" follows/];
+    for (const [index, key] of [...keys].entries()) await terminal.answer(entries[index], key);
     await terminal.exits(code);
     assert.equal(project.read('live'), live);
   });
@@ -162,7 +162,7 @@ for (const users of [1, 10, 20]) {
     await terminal.shows(/RB0108 {2}tag was[^]*your choice:/);
     assert.doesNotMatch(terminal.screen, /--may-change/);
     terminal.press('x', 'Enter');
-    await terminal.shows(/Next: choose one[^]*Keep the old value\.\s+runbook resume[^]*exit 12\./);
+    await terminal.shows(/Next:[^]*Keep the old value\.\s+runbook resume[^]*exit 12\./);
   });
 }
 
@@ -192,22 +192,23 @@ for (const [name, [edit, finding]] of Object.entries(EDITS)) {
       const report = await project.exits(12, 'resume', '-p', value);
       assert.match(report, finding);
       assert.equal(await project.exits(0, 'status', '-o', 'json'), before);
-      assert.doesNotMatch(await project.follow(0, commands(report)[0]), /warning/);
+      assert.doesNotMatch(await project.applyChange(report), /warning/);
       assert.equal(project.read('live'), live);
     });
   }
 }
 
-for (const [key, live] of [['f', 'v2 new\n'], ['u', 'v1 old\n']]) {
-  test(`a parameter and a file are one question: ${key}`, async (t) => {
+for (const [key, live] of [['e', 'v2 new\n'], ['u', 'v1 old\n']]) {
+  test(`a parameter and a file are one plan: ${key}`, async (t) => {
     const project = await edited(t, EDITS['a file'][0]);
     const terminal = new TerminalRun(project, ['resume', '-p', 'tag=v2']);
-    await terminal.answer(/Also, conf[^]*your choice/, key);
+    await terminal.answer(/Also, conf[^]*"render" is outdated/, key);
+    await terminal.answer(/"deploy" is outdated/, key);
     await terminal.exits(0);
     assert.equal(project.read('live'), live);
   });
 }
 
 test('a parameter alone names no other correction', async (t) => {
-  assert.doesNotMatch(await (await edited(t, ':')).exits(12, 'resume', '-p', 'tag=v2'), /Also|repeats "render"/);
+  assert.doesNotMatch(await (await edited(t, ':')).exits(12, 'resume', '-p', 'tag=v2'), /Also|"render" is outdated|--rerun render/);
 });

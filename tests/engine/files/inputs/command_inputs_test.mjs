@@ -4,7 +4,7 @@ import { describe, test } from 'node:test';
 
 import { TerminalRun } from '../../../support/terminal_run.mjs';
 import { checkout, COMMIT, corrected } from './checkout.mjs';
-import { advice, InputProject } from './project.mjs';
+import { flagsOf, InputProject, keeping, planIn } from './project.mjs';
 
 const COPY = "step('copy', function() change 'cat conf >out' end)";
 const LIST = "step('list', function() change 'ls site >out' end)";
@@ -68,7 +68,7 @@ describe('a correction stops the resume', { concurrency: 2 }, () => {
       await project.sh(correction);
       const report = await project.exits(11, 'resume');
       assert.match(report, finding ?? /conf has changed since it was read while "copy" ran/);
-      await project.follow(0, advice(report).find((line) => /^runbook resume \S+ +--reuse/.test(line)));
+      await project.follow(0, keeping(report));
     });
   }
 });
@@ -101,12 +101,12 @@ describe('a resume asks nothing', { concurrency: 2 }, () => {
   }
 });
 
-test('the recommended command applies the correction, and restoring the file also answers', async (t) => {
+test('the plan applies the correction, and restoring the file also answers', async (t) => {
   const project = await corrected(t, COPY);
   assert.match(await project.exits(0, 'resume', '--dry-run'), /conf has changed since it was read while "copy" ran/);
-  const commands = advice(await project.exits(11, 'resume'));
-  assert.match(commands[0], /--from copy +# recommended/);
-  await project.follow(0, commands[0]);
+  const report = await project.exits(11, 'resume');
+  assert.equal(flagsOf(planIn(report)), '--ANSWER copy');
+  await project.applyChange(report);
   assert.equal(project.read('out'), 'new');
 
   const restored = await corrected(t, COPY);
@@ -131,7 +131,7 @@ test('an edit at a terminal gate is a correction', async (t) => {
   await terminal.expect('your choice:');
   await project.sh('sleep 0.3; printf new >conf');
   terminal.press('a', 'Enter');
-  await terminal.answer(/conf has changed since/, 'f');
+  await terminal.answer(/conf has changed since/, 'e');
   await terminal.answer(/go/, 'a');
   await terminal.exits(0);
   assert.equal(project.read('live'), 'new');
@@ -164,7 +164,7 @@ describe('after a kill', () => {
 describe('in another checkout', () => {
   const resumeIn = (project, code, clone, flags = '') =>
     project.follow(code, `${clone} out.d; mv .runbook out.d; cd out.d; touch online; runbook resume ${flags}`);
-  const READ = "step('read', function() process.sh { 'cat conf', reads = true } end)";
+  const READ = "step('read', function() change 'cat conf' end)";
 
   test('the same commit asks nothing', async (t) => {
     await resumeIn(await corrected(t, READ, ':'), 0, 'git clone -q .');

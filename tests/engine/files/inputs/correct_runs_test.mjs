@@ -5,7 +5,7 @@ import { describe, test } from 'node:test';
 import { TerminalRun } from '../../../support/terminal_run.mjs';
 import { serve } from '../../web/server.mjs';
 import { checkout, COMMIT, corrected } from './checkout.mjs';
-import { advice } from './project.mjs';
+import { planIn } from './project.mjs';
 
 const FIX = `printf new >conf; git add conf; ${COMMIT} -m fix`;
 const reading = (script) => `step('changes', function() return process.sh({ [[${script}]], reads = true }).text end)`;
@@ -32,7 +32,7 @@ describe('a committed fix is an opening note, which status keeps', { concurrency
   }
 });
 
-describe('a kept step that has run git stops the resume, and the first command repeats it', { concurrency: 2 }, () => {
+describe('a kept step that has run git stops the resume, and the plan repeats it', { concurrency: 2 }, () => {
   for (const [name, steps] of Object.entries({
     'a script': reading('echo "$(git -c color.ui=never log --format=%B)"'),
     'the git module': "step('changes', function() return require('git').run { 'log', '--format=%B', reads = true }.text end)",
@@ -47,12 +47,12 @@ describe('a kept step that has run git stops the resume, and the first command r
   }
 });
 
-for (const answer of ['--reuse', '--(rerun|from)']) {
+for (const answer of ['--reuse', '--rerun']) {
   test(`a finished call of the failed step has run git, and ${answer} answers`, async (t) => {
     const project = await corrected(t, "step('s', function() process.sh 'git log --format=%B >out' verify() end)", `${FIX}; rm online`);
     const report = await project.exits(11, 'resume');
     assert.match(report, /"s" ran while Git was used, before HEAD moved/);
-    await project.follow(1, advice(report).find((line) => line.match(answer)));
+    await project.follow(1, planIn(report).replace('--ANSWER', answer));
     project.write('online', '');
     await project.exits(0, 'resume');
     assert.equal(project.read('out').includes('fix'), answer !== '--reuse');

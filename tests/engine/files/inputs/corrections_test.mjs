@@ -1,14 +1,13 @@
-// Generates recipes, fails each, corrects a file, a value or a parameter, and runs every printed command.
-// Each must repeat exactly the steps that it names.
-// A recommended one must end like a first run with the correction, except for the steps that it keeps. CASES sets their number.
+// Generates recipes, fails each, corrects a file, a value or a parameter, and answers the plan with --rerun and with --reuse.
+// Each answer must repeat exactly the steps that it names. With --rerun, the run must end like a first run with the correction,
+// except for what a repetition overwrites. A plan that asks nothing must end exactly like it. CASES sets the number of recipes.
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import test from 'node:test';
 
 import { Random, seed } from '../../../support/random.mjs';
-import { TerminalRun } from '../../../support/terminal_run.mjs';
 import { checkout, COMMIT } from './checkout.mjs';
-import { advice } from './project.mjs';
+import { advice, applying, keeping } from './project.mjs';
 import { assertRepeatsAsNamed, workIn } from './repeated_steps.mjs';
 
 const CASES = Number(process.env.CASES ?? 40);
@@ -98,9 +97,15 @@ function generate(random, edit) {
   return { edit, steps, correction, approvals: (steps.match(/gate s\d/g) ?? []).flatMap((gate) => ['--approve', gate]) };
 }
 
-function outputs(project, kept = []) {
-  const names = readdirSync(project.path('out')).filter((name) => !kept.includes(name.replace('.', '/')));
-  return Object.fromEntries(names.map((name) => [name, project.read(`out/${name}`)]));
+function outputs(project) {
+  return Object.fromEntries(readdirSync(project.path('out')).map((name) => [name, project.read(`out/${name}`)]));
+}
+
+/** Omits backups, saved values and all payments but the last, which differ once their steps have run twice. */
+function latestOutputs(project, { steps }) {
+  const saved = ['replicas', ...[...steps.matchAll(/cp out\/live out\/(s\d)/g)].map(([, name]) => name)];
+  const entries = Object.entries(outputs(project)).filter(([name]) => !saved.includes(name));
+  return Object.fromEntries(entries.map(([name, content]) => [name, content.trimEnd().split('\n').at(-1)]));
 }
 
 const eventsIn = ({ stdout }) => stdout.split('\n').filter(Boolean).map((line) => JSON.parse(line));
@@ -119,88 +124,65 @@ async function correct(project, { edit, correction }) {
   return [];
 }
 
-/** Returns the answers as advice() does. An edited value is answered at a terminal. */
-async function answersOfResume(project, { edit }, options) {
-  if (!edit) return advice(await project.exits(11, 'resume'));
-  if (edit === 'parameter') return advice(await project.exits(12, 'resume', ...options));
-  const terminal = new TerminalRun(project, ['resume']);
-  await terminal.answer(/has changed since/, 'x');
-  return advice(await terminal.expect('exit 11.'));
-}
-
-/** Returns a project whose resume has stopped for the correction, its work so far, and the printed commands. */
-async function stopForCorrection(t, generated) {
-  const { approvals } = generated;
+/** Returns a corrected project, its work so far, and the result of its first resume. */
+async function resumeCorrected(t, generated) {
   const project = await create(t, generated);
-  const failed = await project.runbook('run', 'r.lua', '-o', 'json', ...approvals);
+  const failed = await project.runbook('run', 'r.lua', '-o', 'json', ...generated.approvals);
   assert.equal(failed.code, 1, failed.output);
   const before = outputs(project);
-  const commands = await answersOfResume(project, generated, await correct(project, generated));
-  assert.ok(commands.length <= 5, commands.join('\n'));
-  assert.deepEqual(outputs(project), before);
-  return { project, work: workIn(eventsIn(failed)), commands };
+  const first = await project.runbook('resume', ...await correct(project, generated));
+  const asks = !first.output.includes('so this resume repeats');
+  if (asks) {
+    assert.equal(first.code, generated.edit === 'parameter' ? 12 : 11, first.output);
+    if (first.code === 11) assert.equal(advice(first.output).length, 1, first.output);
+    assert.deepEqual(outputs(project), before);
+  }
+  return { project, earlier: eventsIn(failed), first, asks };
 }
 
-/** Runs a printed command, and checks what it repeats. Returns false if the run has rightly stopped again. */
-async function follow({ project, work }, command, { edit, correction, approvals }) {
-  const isAtTerminal = edit !== undefined && edit !== 'parameter';
-  // At a terminal, a command asks for its confirmation.
-  const confirmation = isAtTerminal && /--(from|restart).* {2}# /.test(command) ? ' --yes' : '';
-  const sessions = [await project.type(command.replace('  # ', `${confirmation} -o json  # `))];
+/** Carries the plan out, with a command if it has asked, and checks what it repeats. Returns false if the run has rightly stopped again. */
+async function follow({ project, earlier, first }, command, { correction, approvals }) {
+  let last = command ? await project.type(command) : first;
   // A failed step whose backup precedes a kept nested step has a conflict of its own, also without a correction.
-  const backup = /`cp out\/live out\/(s\d)` at \S+ is about to be repeated, but the later/.exec(sessions[0].output);
-  if (backup && command.includes(`--reuse ${backup[1]}/install`)) sessions.push(await project.runbook('resume', '-o', 'json', '--reuse', backup[1]));
-  if (sessions.at(-1).code === 10) sessions.push(await project.runbook('resume', '-o', 'json', ...approvals));
-  const { code, output } = sessions.at(-1);
-  // Only the rerun shows that a row has changed which was already paid. That is another decision.
-  if (code === 11 && correction.list?.startsWith('a 2')) {
-    assert.match(command, /--rerun 'read s\d'/);
-    assert.match(output, /RB1227 .* changed since "s\d\/a"/);
-    assert.doesNotMatch(/RB1227 .*/.exec(output)[0], /filter/);
+  const backup = /`cp out\/live out\/(s\d)` at \S+ is about to be repeated, but the later/.exec(last.output);
+  if (backup && command.includes(`--reuse ${backup[1]}/install`)) last = await project.runbook('resume', '--reuse', backup[1]);
+  if (last.code === 10) last = await project.runbook('resume', ...approvals);
+  // Only the rerun of a list shows that a row has changed which was already paid. That is another decision.
+  if (last.code === 11 && correction.list) {
+    const FINDINGS = { 'a 2': /RB1227 (?!.*filter).* changed since "s\d\/a"/, 'a 1': /RB1227 +the recipe now has "s\d\/d" before/, 'A 1': /no longer has "s\d\/a"/ };
+    assert.match(last.output, FINDINGS[correction.list.slice(0, 3)]);
     return false;
   }
-  if (code === 11 && correction.list?.endsWith('d 1\n')) {
-    assert.match(command, /asks again if the new list affects that work/);
-    assert.match(output, /RB1227 +the recipe now has "s\d\/d" before/);
-    return false;
-  }
-  if (code === 11 && correction.list?.startsWith('A')) {
-    assert.match(output, /no longer has "s\d\/a"/);
-    return false;
-  }
-  assert.equal(code, 0, `${command}\n${output}`);
-  if (command.includes('# recommended')) assert.doesNotMatch(output, /ran again|may have the old/);
-  const events = sessions.flatMap(eventsIn).map((event) => ({ ...event, step: event.step?.replace('/A', '/a') })); // a corrected key
-  assertRepeatsAsNamed(command, work, workIn(events));
+  assert.equal(last.code, 0, `${first.output}\n${command}\n${last.output}`);
+  const events = eventsIn(await project.runbook('show', '@last', '-o', 'json')).filter((event) => event.seq > earlier.findLast(({ seq }) => seq).seq)
+    .map((event) => ({ ...event, step: event.step?.replace('/A', '/a') })); // a corrected key
+  const named = command
+    ? [...command.matchAll(/--rerun (?:'([^']+)'|(\S+))/g)].map(([, quoted, plain]) => quoted ?? plain)
+    : [.../so this resume repeats (.*)/.exec(first.output)[1].matchAll(/"([^"]+)"/g)].map(([, name]) => name);
+  assertRepeatsAsNamed(named, `${first.output}\n${command}`, workIn(earlier), workIn(events));
   return true;
 }
 
-/** Returns the kind of the first command's outcome. */
+/** Returns the kind of the outcome. */
 async function correctAndFollow(t, generated) {
-  const { approvals } = generated;
-  const first = await stopForCorrection(t, generated);
-  const { project, commands } = first;
-  for (let index = 1; index < commands.length; index++) {
-    const stop = await stopForCorrection(t, generated);
-    await follow(stop, stop.commands[index], generated);
+  const resumed = await resumeCorrected(t, generated);
+  const { project, first, asks } = resumed;
+  const isDecided = !first.output.includes('--ANSWER') || !asks;
+  if (!isDecided) {
+    const other = await resumeCorrected(t, generated);
+    await follow(other, keeping(other.first.output), generated);
+    for (const content of Object.values(outputs(other.project))) assert.doesNotMatch(content, /paid[^]*paid/);
   }
-  if (!commands[0].includes('# recommended')) {
-    assert.match(commands.join('\n'), /# applies the change/);
-    await follow(first, commands[0], generated);
-    return 'needs a confirmation';
-  }
-  const hasFinished = await follow(first, commands[0], generated);
-  for (const content of Object.values(outputs(project))) assert.doesNotMatch(content, /paid[^]*paid/);
-  if (!hasFinished) return 'stopped for a corrected list';
+  if (!await follow(resumed, asks ? applying(first.output) : '', generated)) return 'stopped for a corrected list';
 
   const baseline = await create(t, generated);
-  await baseline.exits(0, 'run', 'r.lua', ...approvals, ...await correct(baseline, generated));
-  const kept = /keeps (.*)/.exec(commands[0])?.[1].match(/s\d\/\w/g) ?? [];
-  assert.deepEqual(outputs(project, kept), outputs(baseline, kept));
-  return 'rerun';
+  await baseline.exits(0, 'run', 'r.lua', ...generated.approvals, ...await correct(baseline, generated));
+  if (isDecided) assert.deepEqual(outputs(project), outputs(baseline));
+  else assert.deepEqual(latestOutputs(project, generated), latestOutputs(baseline, generated));
+  return isDecided ? 'decided' : 'answered';
 }
 
-test(`each command repeats what it names, and a recommended one ends as a first run would (seed ${seed})`, async (suite) => {
+test(`each answer repeats what it names, and a rerun ends as a first run would (seed ${seed})`, async (suite) => {
   const counts = {};
   for (let index = 0; index < CASES; index++) {
     const generated = generate(new Random(seed, 'corrections', index), Object.keys(VALUES)[index % 12]);
@@ -213,5 +195,5 @@ test(`each command repeats what it names, and a recommended one ends as a first 
     });
   }
   suite.diagnostic(JSON.stringify(counts));
-  assert.ok(counts.rerun > 0, 'nothing was recommended');
+  assert.ok(counts.answered > 0, 'no plan was answered');
 });

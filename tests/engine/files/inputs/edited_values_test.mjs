@@ -7,7 +7,7 @@ import { describe, test } from 'node:test';
 import { TerminalRun } from '../../../support/terminal_run.mjs';
 import { serve, status } from '../../web/server.mjs';
 import { corrected } from './checkout.mjs';
-import { advice } from './project.mjs';
+import { flagsOf, keeping } from './project.mjs';
 
 const EDIT = "sed -i s/8080/8081/ $(find . -name '*.lua')";
 const put = (value, name = 's') => `step('${name}', function() change('printf %s ' .. ${value} .. ' >out') end)`;
@@ -15,7 +15,7 @@ const PORT = `local PORT = 8080\n${put('PORT')}`;
 const LIBRARY = { 'lib/settings.lua': "return { port = 8080, host = 'a' }" };
 const assertSilent = (output) => assert.doesNotMatch(output, /has changed since|the code of|old result|could not compare/);
 
-describe('an unattended resume stops, and its first command applies the edit', { concurrency: 2 }, () => {
+describe('an unattended resume stops, and its plan applies the edit', { concurrency: 2 }, () => {
   const CASES = {
     'a constant': [PORT, 'PORT'],
     'the default of env': [`local PORT = env('NONE', '8080')\n${put('PORT')}`, 'PORT'],
@@ -104,14 +104,14 @@ test('a handle is compared by its own options', async (t) => {
   await once(server.listen(0, '127.0.0.1'), 'listening');
   t.after(() => server.close());
   const handle = (name) => `local ${name} = require('vault').server { address = 'http://127.0.0.1:${server.address().port}', timeout = '1m' }
-    step('use ${name}', function() assert(${name}) end)`;
+    step('use ${name}', function() assert(${name}) change ':' end)`;
   const project = await corrected(t, `${handle('a')}\n${handle('b')}`, "sed -i '/local b/s/1m/2m/' r.lua");
   assert.match(await project.exits(11, 'resume'), /RB1227 +b.options.timeout has changed since "use b" used it\n/);
 });
 
 test('the stop lasts until the edit is reverted or accepted', async (t) => {
   const project = await corrected(t, PORT, `${EDIT}; rm online`);
-  assert.match(await project.exits(1, 'resume', '--dry-run'), /PORT has changed[^]*--rerun s/);
+  assert.match(await project.exits(1, 'resume', '--dry-run'), /PORT has changed[^]*--ANSWER s/);
   await project.exits(11, 'resume');
   assert.match(await project.exits(11, 'resume'), /PORT has changed/);
   await project.sh('git checkout -q r.lua');
@@ -128,15 +128,15 @@ test('the stop lasts until the edit is reverted or accepted', async (t) => {
 test('a terminal shows both values, and asks', async (t) => {
   const project = await corrected(t, PORT, EDIT);
   const terminal = new TerminalRun(project, ['resume']);
-  await terminal.answer(/PORT has changed from 8080 to 8081/, 'f');
+  await terminal.answer(/PORT has changed from 8080 to 8081/, 'e');
   await terminal.exits(0);
   assert.equal(project.read('out'), '8081');
 });
 
 test('a terminal does not show the password in an edited URL', async (t) => {
-  const project = await corrected(t, "local DB = 'postgres://u:sesame@h:8080/d'\nstep('s', function() return #DB end)", EDIT);
+  const project = await corrected(t, "local DB = 'postgres://u:sesame@h:8080/d'\nstep('s', function() change(': ' .. #DB) end)", EDIT);
   const terminal = new TerminalRun(project, ['resume']);
-  await terminal.answer(/DB has changed since/, 'f');
+  await terminal.answer(/DB has changed since/, 'e');
   await terminal.exits(0);
   assert.doesNotMatch(terminal.screen, /sesame/);
 });
@@ -145,8 +145,8 @@ test('the web UI asks', async (t) => {
   const project = await corrected(t, PORT, EDIT);
   const [server, { run }] = [await serve(project), await status(project)];
   await server.act(run, 'resume');
-  await server.shows(run, /PORT has changed[^]*Apply the change…/);
-  await server.act(run, 'resume', '', { 'c.1': '--from' });
+  await server.shows(run, /PORT has changed[^]*Decide…/);
+  await server.act(run, 'resume', '', { 'verdict.1': '--rerun' });
   await server.shows(run, /Succeeded/);
   assert.equal(project.read('out'), '8081');
 });
@@ -155,7 +155,7 @@ test('a new result stops a terminal before the next step', async (t) => {
   const project = await corrected(t, `local n = step('n', function() return 8080 end)\n${put('n')}
     step('hand over', function() verify() change 'cp out live' end)`, EDIT);
   const terminal = new TerminalRun(project, ['resume', '--rerun', 'n']);
-  await terminal.answer(/n has changed since "s" used it/, 'f');
+  await terminal.answer(/n has changed since "s" used it/, 'e');
   await terminal.exits(0);
   assert.equal(project.read('live'), '8081');
 });
@@ -189,8 +189,8 @@ test('an unreached step is compared by its own code, with a note', async (t) => 
   assert.match(await project.exits(1, 'resume'), /could not compare the values and helpers of "s"/);
   assert.equal((await project.exits(0, 'show', '@last', '-o', 'json')).match(/values compared/g).length, 1, 'it was compared again');
   await project.sh(`${EDIT}; touch online`);
-  assert.match(await project.exits(0, 'resume', '--dry-run'), /the code of "s" has changed.*--rerun s/);
-  await project.follow(0, advice(await project.exits(11, 'resume'))[0]);
+  assert.match(await project.exits(0, 'resume', '--dry-run'), /the code of "s" has changed.*--ANSWER s/);
+  await project.applyChange(await project.exits(11, 'resume'));
   assert.equal(project.read('out'), '8081');
 });
 
@@ -231,7 +231,9 @@ for (const [name, steps, edit] of [
 for (const [name, steps, step] of [['a computed require', COMPUTED, 's'], ['a step that depends on a read', AFTER_READ, 'outer/conf']]) {
   test(`after ${name}, --reuse holds until the next edit`, async (t) => {
     const project = await corrected(t, steps, `${EDIT}; rm online`, { conf: '', ...LIBRARY });
-    await project.follow(1, advice(await project.exits(11, 'resume')).find((line) => line.includes(`--reuse ${step}`)));
+    const command = keeping(await project.exits(11, 'resume'));
+    assert.equal(flagsOf(command), `--reuse ${step}`);
+    await project.follow(1, command);
     await project.exits(1, 'resume');
     await project.sh("sed -i s/8081/8082/ r.lua lib/*");
     await project.exits(11, 'resume');

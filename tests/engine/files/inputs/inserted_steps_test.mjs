@@ -5,7 +5,7 @@ import { describe, test } from 'node:test';
 import { TerminalRun } from '../../../support/terminal_run.mjs';
 import { status } from '../../web/server.mjs';
 import { checkout, corrected } from './checkout.mjs';
-import { advice } from './project.mjs';
+import { planIn } from './project.mjs';
 
 const EDIT = "sed -i 's/if false/if true/' *.lua";
 const disabled = (code) => `\nif false then ${code} end\n`;
@@ -15,7 +15,7 @@ const PACK = "step('pack', function() process.sh { 'touch out; cp out live', ide
 const child = (steps) => ({ 'child.lua': `local process = require 'process'\n${steps}` });
 const FINDING = /the recipe now has/;
 
-describe('a resume stops, and its first command runs the new step once', { concurrency: 2 }, () => {
+describe('a resume stops, and its plan runs the new step once', { concurrency: 2 }, () => {
   const CASES = {
     'a step': [disabled(NEW) + PACK],
     'a loop': [`${disabled(`each('new', { 'a' }, ${ADD})`)} each('l', { 'a' }, function() ${PACK} end)`],
@@ -34,7 +34,7 @@ describe('a resume stops, and its first command runs the new step once', { concu
       assert.match(report, FINDING);
       assert.equal(project.read('shipped'), '');
       assert.doesNotMatch(await project.applyChange(report), /the recipe now has|keep their results/);
-      assert.equal(project.read('shipped'), name.includes('moved') ? 'xx' : 'x'); // --from repeats a moved step too
+      assert.equal(project.read('shipped'), 'x');
       assert.doesNotMatch(await project.exits(0, 'status'), FINDING);
     });
   }
@@ -56,9 +56,9 @@ describe('no finding', { concurrency: 2 }, () => {
 test('the stop lasts until --reuse', async (t) => {
   const project = await corrected(t, disabled(NEW) + PACK, `${EDIT}; rm online`);
   for (const flags of [['--dry-run'], [], []]) {
-    assert.match(await project.exits(flags.length ? 0 : 11, 'resume', ...flags), /has "new" before "pack"[^]*--(rerun|from) pack/);
+    assert.match(await project.exits(flags.length ? 0 : 11, 'resume', ...flags), /has "new" before "pack"[^]*--ANSWER pack/);
   }
-  assert.match((await status(project)).next[0], /--from pack$/);
+  assert.match((await status(project)).choices[0].command, /--ANSWER pack$/);
   await project.exits(1, 'resume', '--reuse', 'pack');
   await project.sh('echo -- >>r.lua');
   assert.doesNotMatch(await project.exits(1, 'resume') + await project.exits(0, 'status'), FINDING);
@@ -72,11 +72,11 @@ test('a parameter can enable the step', async (t) => {
   assert.match(await project.exits(11, 'resume', '-p', 'on=true', '--may-change', 'on'), FINDING);
 });
 
-for (const [key, content] of [['f', 'x'], ['u', '']]) {
+for (const [key, content] of [['e', 'x'], ['u', '']]) {
   test(`a terminal asks once, before the new step acts: ${key}`, async (t) => {
     const project = await corrected(t, disabled(NEW) + PACK, EDIT);
     const terminal = new TerminalRun(project, ['resume']);
-    await terminal.answer(/has "new" before "pack"[^]*\[f\]rom .*repeats "pack"[^]*re\[u\]se/, key);
+    await terminal.answer(/has "new" before "pack"[^]*r\[e\]run[^]*re\[u\]se/, key);
     await terminal.exits(0);
     assert.deepEqual([project.read('out'), project.read('live')], ['x', content]);
     assert.doesNotMatch(await project.exits(0, 'status'), FINDING);
@@ -90,7 +90,7 @@ for (const [answer, content] of [['--rerun', 'x'], ['--reuse', '']]) {
   test(`a step before a finished call of the failed one stops until ${answer}`, async (t) => {
     const project = await corrected(t, disabled(NEW) + PACK_ONCE, `${EDIT}; rm online`);
     assert.match(await project.exits(11, 'resume'), KEPT_CALL);
-    const command = advice(await project.exits(11, 'resume')).find((line) => line.includes(`${answer} pack`));
+    const command = planIn(await project.exits(11, 'resume')).replace('--ANSWER pack', `${answer} pack`);
     assert.match(await project.follow(1, command), /offline/);
     project.write('online', '');
     await project.exits(0, 'resume');

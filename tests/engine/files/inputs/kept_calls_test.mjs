@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
-import { advice, InputProject } from './project.mjs';
+import { InputProject, keeping, planIn } from './project.mjs';
 
 const LOAD = "process.sh { 'cat >>live', stdin_file = 'conf' }";
 const CALLS = { 'a command': LOAD, 'a function in Lua': "require('db').load 'conf'" };
@@ -20,13 +20,13 @@ const corrected = (t, call) =>
   new InputProject(t, `step('load', function() ${call} verify() end)`, FILES).failAndCorrect();
 
 for (const [name, call] of Object.entries(CALLS)) {
-  for (const [flag, expected] of [['--reuse', 'old'], ['--from', 'oldnew']]) {
+  for (const [flag, expected] of [['--reuse', 'old'], ['--rerun', 'oldnew']]) {
     test(`a resume stops before it keeps ${name}, and ${flag} answers`, async (t) => {
       const project = await corrected(t, call);
       await project.exits(11, 'resume');
       const report = await project.exits(11, 'resume');
       assert.match(report, /conf has changed since the finished/);
-      await (flag === '--from' ? project.applyChange(report) : project.follow(0, advice(report).find((line) => line.includes(flag))));
+      await project.follow(0, planIn(report).replace('--ANSWER', flag));
       assert.equal(project.read('live'), expected);
     });
   }
@@ -34,7 +34,7 @@ for (const [name, call] of Object.entries(CALLS)) {
 
 test('--reuse holds until the file changes again', async (t) => {
   const project = await corrected(t, `${LOAD} verify() fail 'later'`);
-  await project.follow(1, advice(await project.exits(11, 'resume'))[1]);
+  await project.follow(1, keeping(await project.exits(11, 'resume')));
   await project.exits(1, 'resume');
   project.write('conf', 'newer');
   await project.exits(11, 'resume');

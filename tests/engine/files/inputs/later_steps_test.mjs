@@ -83,21 +83,11 @@ test("the run's own edits are not reported with an edit of the recipe", async (t
   assert.match(await project.exits(11, 'resume'), /conf was deleted or reverted/);
 });
 
-for (const [clean, isOffered] of [
-  ["change 'rm -f out'", true],
-  ["process.sh 'rm -f out'", false],
-  ["change 'cp conf saved' change 'rm -f out'", false],
-  ["change('rm -f out ' .. uuid())", false],
-  ["change('rm -f out ' .. random(1000))", false],
-  ["change 'rm -f out' return require('crypto').random { keep = 'password' }", false],
-]) {
-  test(`a terminal offers to start from the first step only if that doubles nothing: ${clean}`, async (t) => {
-    const project = await corrected(t, `step('clean', function() ${clean} end)
-      step('build', function() process.sh { 'test -e out || cp conf out', reads = true } end)`);
-    const terminal = new TerminalRun(project, ['resume']);
-    await terminal.answer(/\[x\] leave/, isOffered ? 'b' : 'x');
-    await terminal.exits(isOffered ? 0 : 11);
-    assert.equal(/\[f\]rom[^]*\[b\]egin/.test(terminal.screen), isOffered);
-    assert.equal(project.read('out'), isOffered ? 'new' : 'old');
-  });
-}
+test('a step that prepares the repeated one can be repeated with it', async (t) => {
+  const project = await corrected(t, `step('clean', function() change 'rm -f out' end)
+    step('build', function() change 'test -e out || cp conf out' end) step('upload', function() change 'cp out live' end)`);
+  const report = await project.exits(11, 'resume');
+  assert.match(report, /"clean" may be needed again before "build"/);
+  await project.applyChange(report);
+  assert.equal(project.read('live'), 'new');
+});

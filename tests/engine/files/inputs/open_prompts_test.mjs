@@ -7,7 +7,7 @@ import { TerminalRun } from '../../../support/terminal_run.mjs';
 import { corrected } from './checkout.mjs';
 import { InputProject } from './project.mjs';
 
-const PLAN = "local text = step('plan', function() return fs.read 'conf' end)";
+const PLAN = "local text = step('plan', function() change ':' return fs.read 'conf' end)";
 const GATE = "gate('go', { show = { plan = text } })";
 const COPY = "fs.copy('conf', 'live')";
 const DEPLOY = `step('deploy', function() ${COPY} end)`;
@@ -30,13 +30,24 @@ for (const [name, steps] of Object.entries(GATES)) {
   test(`${name} does not approve another file than it showed`, async (t) => {
     const project = new InputProject(t, `${PLAN} ${steps}`);
     const terminal = await editAtPrompt(project, 'a');
-    await terminal.answer(CHANGED, 'f');
+    await terminal.answer(CHANGED, 'e');
+    if (steps.includes('build')) await terminal.answer(/"build" follows/, 'e');
     assert.ok(!project.exists('live'));
     await terminal.answer(/plan.*new/, 'a');
     await terminal.exits(0);
     assert.equal(project.read('live'), 'new');
   });
 }
+
+test('a plan that only reads is repeated unasked, and the gate shows it', async (t) => {
+  const project = new InputProject(t, `${PLAN.replace("change ':'", '')} ${GATE} ${DEPLOY}`);
+  const terminal = await editAtPrompt(project, 'a');
+  assert.match(await terminal.expect('your choice:'), /so this resume repeats "plan", "go"[^]*plan.*new/);
+  assert.ok(!project.exists('live'));
+  terminal.press('a', 'Enter');
+  await terminal.exits(0);
+  assert.equal(project.read('live'), 'new');
+});
 
 test('no other item starts before the answer, and reuse keeps the approval', async (t) => {
   const project = new InputProject(t, `${PLAN} each('deploy', { 1, 2 }, { keep_going = true }, function(number)

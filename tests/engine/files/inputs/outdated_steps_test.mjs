@@ -5,12 +5,11 @@ import { describe, test } from 'node:test';
 import { TerminalRun } from '../../../support/terminal_run.mjs';
 import { serve, status } from '../../web/server.mjs';
 import { checkout, corrected } from './checkout.mjs';
-import { advice, applying } from './project.mjs';
+import { advice, applying, flagsOf, keeping } from './project.mjs';
 
 const BUILD = "step('build', function() change 'cat conf >out' end)";
 const UPLOAD = "step('upload', function() change 'cp out live' end)";
 const PAY = "step('pay', function() process.sh 'echo paid $(cat out) >>paid' end)";
-const flags = (commands) => commands.map((line) => line.replace(/^runbook \S+ \S+ *| *#.*/g, ''));
 
 const PAYEES = `local names = step('list', function() return process.sh { 'cat payees', decode = 'lines', reads = true }.value end)
 each('pay', names, function(name) assert(name ~= 'typo', 'invalid address') process.sh('echo ' .. name .. ' >>paid') end)`;
@@ -18,8 +17,8 @@ each('pay', names, function(name) assert(name ~= 'typo', 'invalid address') proc
 test('a corrected list is read again, and nobody is paid twice', async (t) => {
   const project = await checkout(t, PAYEES, { payees: 'ada\ntypo\n' });
   await project.failAndCorrect({ payees: 'ada\nbob\n' });
-  const [rerun] = advice(await project.exits(11, 'resume'));
-  assert.match(rerun, /--rerun list .*keeps "pay\/ada"/);
+  const rerun = applying(await project.exits(11, 'resume'));
+  assert.equal(flagsOf(rerun), '--rerun list');
   await project.follow(0, rerun);
   assert.deepEqual(project.lines('paid'), ['ada', 'bob']);
 });
@@ -27,65 +26,64 @@ test('a corrected list is read again, and nobody is paid twice', async (t) => {
 test('a paid item whose key was corrected is not paid again unasked', async (t) => {
   const project = await checkout(t, PAYEES, { payees: 'ada\ntypo\n' });
   await project.failAndCorrect({ payees: 'Ada\nbob\n' });
-  assert.match(await project.follow(11, advice(await project.exits(11, 'resume'))[0]), /no longer has "pay\/ada"/);
+  assert.match(await project.follow(11, applying(await project.exits(11, 'resume'))), /no longer has "pay\/ada"/);
 });
 
-describe('nothing is recommended, and a repeated payment follows the answer that keeps it', { concurrency: 2 }, () => {
+describe('the plan leaves each side effect undecided', { concurrency: 2 }, () => {
+  const READ = "local text = step('read', function() return process.sh { 'cat conf', reads = true }.text end)";
   const CASES = {
-    'a later payment': [`${BUILD} ${PAY}`, /"build", "pay" \(not idempotent\);/, ['--reuse build', '--from build --yes']],
-    'a payment among later work': [`${BUILD} ${PAY} ${UPLOAD}`, /"pay" \(not idempotent\), "upload";/, ['--reuse build', '--from build --yes']],
+    'a later payment': [`${BUILD} ${PAY}`, '--ANSWER build --ANSWER pay', /"pay" follows "build"; it is not idempotent/],
+    'a payment among later work': [`${BUILD} ${PAY} ${UPLOAD}`, '--ANSWER build --ANSWER pay --ANSWER upload'],
     'an outdated payment': [
-      `${BUILD} step('pay', function() process.sh 'cat conf >>paid' end)`, /"pay" \(not idempotent\)/, ['--reuse build --reuse pay', '--from build --yes'],
+      `${BUILD} step('pay', function() process.sh 'cat conf >>paid' end)`, '--ANSWER build --ANSWER pay', /"pay" is outdated; it is not idempotent/,
     ],
-    'an undo': ["step('build', { undo = function() end }, function() change 'cat conf' end)", /the undo of "build"/, ['--from build --yes', '--reuse build']],
-    'a second side effect': ["step('build', function() change 'touch backup' change 'cat conf' end)", /"build" has made several changes/],
-    'the side effect of an enclosing step': [`step('outer', function() change 'touch backup' ${BUILD} end)`, /calls of "outer"; "outer\/build" ran before "outer"/],
-    'two steps that source one script': ["step('back up', function() change 'cat conf' end) step('migrate', function() change 'cat conf' end)", /"back up" ran before "migrate"/],
+    'an undo': ["step('build', { undo = function() end }, function() change 'cat conf' end)", '--ANSWER build'],
+    'a second side effect': ["step('build', function() change 'touch backup' change 'cat conf' end)", '--ANSWER build'],
+    'the side effect of an enclosing step': [`step('outer', function() change 'touch backup' ${BUILD} end)`, '--ANSWER outer/build', /a rerun also executes "outer"/],
+    'two steps that source one script': [
+      "step('back up', function() change 'cat conf' end) step('migrate', function() change 'cat conf' end)", "--ANSWER 'back up' --ANSWER migrate",
+    ],
     'a finished call of the failed step': [
-      `${BUILD} step('pay', function() process.sh 'cat out >>paid' verify() end)`, /"pay" \(not idempotent\)/, ['--reuse build', '--from build --yes'],
+      `${BUILD} step('pay', function() process.sh 'cat out >>paid' verify() end)`, '--ANSWER build --ANSWER pay', /"pay" follows "build"; it is not idempotent/,
     ],
     'a backup of the listed items': [
       "local keys = step('back up', function() change 'cat conf' return { 'a' } end) each('migrate', keys, function() change ':' end)",
-      /"migrate"; "back up" ran before "migrate\/a"/,
+      "--ANSWER 'back up' --ANSWER migrate",
     ],
-    'later idempotent work': [`${BUILD} ${UPLOAD}`, /"build" ran before "upload"/],
-    'a failed side effect': [`${BUILD} step('migrate', function() change 'touch half' verify() end)`, /"build" ran before "migrate"/],
+    'later idempotent work': [`${BUILD} ${UPLOAD}`, '--ANSWER build --ANSWER upload'],
+    'a failed side effect': [`${BUILD} step('migrate', function() change 'touch half' verify() end)`, '--ANSWER build'],
+    'the items of a loop': ["each('put', { 'a', 'b' }, function() change 'cat conf' end)", '--ANSWER put'],
+    'one item': ["each('put', { 'conf', 'r.lua' }, function(file) change('cat ' .. file) end)", '--ANSWER put/conf'],
+    'not earlier work': [`step('pay', function() process.sh 'echo >>paid' end) ${BUILD}`, '--ANSWER build'],
+    'not the wait that checked the work': [`${BUILD} wait_until('up', { timeout = '1m' }, function() return true end)`, '--rerun up --ANSWER build'],
+    'items that the result does not list': [`${READ} each('put', { 'a', 'b' }, function() change ':' end)`, '--ANSWER read --ANSWER put'],
   };
-  for (const [name, [steps, doubt, expected]] of Object.entries(CASES)) {
+  for (const [name, [steps, expected, risk]] of Object.entries(CASES)) {
     test(name, async (t) => {
-      const report = await (await corrected(t, steps)).exits(11, 'resume');
-      assert.match(report, /Next: choose one/);
-      assert.doesNotMatch(report, /recommended/i);
-      assert.match(applying(report), doubt);
-      assert.match(applying(report), / --from .* --yes /);
-      if (expected) assert.deepEqual(flags(advice(report)), expected);
+      const project = await corrected(t, steps);
+      const report = await project.exits(11, 'resume');
+      assert.deepEqual(advice(report).map(flagsOf), [expected]);
+      if (risk) assert.match(report, risk);
+      await project.applyChange(report);
     });
   }
 });
 
-describe('the repetition is recommended', { concurrency: 2 }, () => {
+describe('the resume repeats steps without side effects unasked', { concurrency: 2 }, () => {
   const CASES = {
-    'for the items of a loop': ["each('put', { 'a', 'b' }, function() change 'cat conf' end)", '--from put'],
-    'for one item': ["each('put', { 'conf', 'r.lua' }, function(file) change('cat ' .. file) end)", '--from put/conf'],
-    'after earlier work': [`step('pay', function() process.sh 'echo >>paid' end) ${BUILD}`, '--from build'],
-    'for a check without a result': [`step('lint', function() process.sh { 'cat conf', reads = true } end) step('pay', function() process.sh ':' end)`, '--rerun lint'],
-    'with the wait that checked the work': [`${BUILD} wait_until('up', { timeout = '1m' }, function() return true end)`, '--from build'],
+    'a check without a result': [
+      "step('lint', function() process.sh { 'cat conf', reads = true } end) step('pay', function() process.sh 'echo paid >>paid' end)", '"lint"', 'paid\n',
+    ],
     'with later steps, if nothing has been changed': [
       "local text = step('read', function() return process.sh { 'cat conf', reads = true }.text end) step('parse', function() return text end)",
-      '--from read',
-    ],
-    'with items that the result does not list': [
-      "local text = step('read', function() return process.sh { 'cat conf', reads = true }.text end) each('put', { 'a', 'b' }, function() change ':' end)",
-      '--from read',
+      '"read", "parse"', '',
     ],
   };
-  for (const [name, [steps, expected]] of Object.entries(CASES)) {
+  for (const [name, [steps, repeated, paid]] of Object.entries(CASES)) {
     test(name, async (t) => {
       const project = await corrected(t, steps);
-      const commands = advice(await project.exits(11, 'resume'));
-      assert.match(commands[0], /# recommended/);
-      assert.equal(flags(commands)[0], expected);
-      await project.follow(0, commands[0]);
+      assert.equal(/so this resume repeats (.*)/.exec(await project.exits(0, 'resume'))?.[1], repeated);
+      assert.equal(project.read('paid'), paid);
     });
   }
 });
@@ -94,7 +92,7 @@ test('a rerun asks the gates again', async (t) => {
   const project = await checkout(t, `${BUILD} gate 'go' step('check', verify)`);
   await project.exits(1, 'run', 'r.lua', '--approve', 'go');
   project.write('conf', 'new');
-  await project.follow(10, advice(await project.exits(11, 'resume'))[0]);
+  await project.follow(10, applying(await project.exits(11, 'resume')));
 });
 
 test("--reuse of a loop does not answer its failed item's conflict", async (t) => {
@@ -103,28 +101,24 @@ test("--reuse of a loop does not answer its failed item's conflict", async (t) =
     change('echo ' .. text)
     if key == 'b' then verify() end
   end)`);
-  const reuse = advice(await project.exits(11, 'resume')).find((line) => line.includes('--reuse put '));
+  const reuse = keeping(await project.exits(11, 'resume'));
   assert.match(await project.follow(11, reuse), /step +put\/b/);
 });
 
-test('a terminal lists the later steps, and repeats the selected ones', async (t) => {
+test('a terminal does not ask about the later steps if the outdated one is kept', async (t) => {
   const project = await corrected(t, `${BUILD} ${PAY} ${UPLOAD}`);
   const terminal = new TerminalRun(project, ['resume']);
-  await terminal.answer(/repeats "build", "pay" \(not idempotent\), "upload"/, 's');
-  assert.match(await terminal.expect('numbers of the steps'), /1 build \(outdated\)\n +2 pay \(not idempotent\)\n +3 upload/);
-  terminal.press('1 4', 'Enter');
-  await terminal.expect('from 1 to 3');
-  terminal.press('1,3-3', 'Enter');
+  await terminal.answer(/"build" is outdated/, 'u');
   await terminal.exits(0);
-  assert.deepEqual([project.read('live'), project.read('paid')], ['new', 'paid old\n']);
+  assert.deepEqual([project.read('live'), project.read('paid')], ['old', 'paid old\n']);
 });
 
 test('the web UI offers the same answers', async (t) => {
   const project = await corrected(t, `${BUILD} ${UPLOAD}`);
   await project.exits(11, 'resume');
   const [server, { run }] = [await serve(project), await status(project)];
-  await server.shows(run, /conf has changed[^]*Apply the change…[^]*Reuse…/);
-  await server.act(run, 'resume', '', { 'c.1': '--from' });
+  await server.shows(run, /conf has changed[^]*Decide…/);
+  await server.act(run, 'resume', '', { 'verdict.1': '--rerun', 'verdict.2': '--rerun' });
   await server.shows(run, /Succeeded/);
   assert.equal(project.read('live'), 'new');
 });
@@ -137,7 +131,7 @@ describe('edited code', { concurrency: 2 }, () => {
     const project = await corrected(t, LOOP, EDIT);
     const report = await project.exits(11, 'resume');
     assert.match(report, /the code of "write\/a", "write\/b" has changed/);
-    await project.follow(0, advice(report)[0]);
+    await project.applyChange(report);
     assert.equal(project.read('out.b'), 'two\n');
   });
 
@@ -152,20 +146,20 @@ describe('edited code', { concurrency: 2 }, () => {
   });
 
   test('a rerun of one edited step leaves the question about the next', async (t) => {
-    const project = await corrected(t, "step('a', function() log 'one' end)\nstep('b', function() log 'one' end)", EDIT);
+    const project = await corrected(t, "step('a', function() change ': one' end)\nstep('b', function() change ': one' end)", EDIT);
     await project.exits(11, 'resume');
     assert.match(await project.exits(11, 'resume', '--rerun', 'a'), /the code of "b" has changed/);
   });
 
   test('an item after the failed one is compared too', async (t) => {
-    const steps = "each('write', { 'a', 'b' }, { keep_going = true }, function(key) log 'one' if key == 'a' then verify() end end)";
+    const steps = "each('write', { 'a', 'b' }, { keep_going = true }, function(key) change ': one' if key == 'a' then verify() end end)";
     assert.match(await (await corrected(t, steps, EDIT)).exits(11, 'resume'), /the code of "write\/b" has changed/);
   });
 
   test('a paid item whose key was edited is not paid again unasked', async (t) => {
     const project = await corrected(t, `local keys = step('list', function() return { 'one' } end)
       each('pay', keys, function() process.sh ':' end)`, EDIT);
-    assert.match(await project.follow(11, advice(await project.exits(11, 'resume'))[0]), /no longer has "pay\/one"/);
+    assert.match(await project.follow(11, applying(await project.exits(11, 'resume'))), /no longer has "pay\/one"/);
   });
 
   const HARMLESS = {
@@ -183,11 +177,11 @@ describe('edited code', { concurrency: 2 }, () => {
 describe("on_replay = 'reuse' does not answer", { concurrency: 2 }, () => {
   const EDIT = 'sed -i s/0.19/0.07/ r.lua';
   const CASES = {
-    'edited code': ["step('s', function() log '0.19' end)", EDIT, /the code of "s" has changed/],
+    'edited code': ["step('s', function() change ': 0.19' end)", EDIT, /the code of "s" has changed/],
     'an edited constant': [
-      "local RATE = '0.19'\neach('load', { 'jan', 'feb' }, function(month) log(RATE) if month == 'feb' then verify() end end)", EDIT, /RATE has changed since "load\/jan"/,
+      "local RATE = '0.19'\neach('load', { 'jan', 'feb' }, function(month) change(': ' .. RATE) if month == 'feb' then verify() end end)", EDIT, /RATE has changed since "load\/jan"/,
     ],
-    'an inserted step': ["if '0.19' < '0.1' then step('new', function() end) end\nstep('s', function() log 'old' end)", EDIT, /now has "new" before "s"/],
+    'an inserted step': ["if '0.19' < '0.1' then step('new', function() end) end\nstep('s', function() change ':' end)", EDIT, /now has "new" before "s"/],
     'a rollback': ["on_fail(function() process.sh 'echo v1 >out' end) step('deploy', function() process.sh 'echo v2 >out' end)", ':', /may have rolled back/],
   };
   for (const [name, [steps, edit, finding]] of Object.entries(CASES)) {
@@ -207,7 +201,7 @@ test('a correction is found although git cannot be started', async (t) => {
   const project = await checkout(t, "step('read', function() fs.read 'conf' end) step('check', verify)");
   project.write('bin/git', '\0', 0o755);
   await project.failAndCorrect();
-  assert.match(await project.exits(11, 'resume'), /conf has changed/);
+  assert.match(await project.exits(0, 'resume'), /conf has changed.*so this resume repeats "read"/);
 });
 
 test('a step is outdated even if 1,000 other changes come first', async (t) => {
@@ -215,7 +209,7 @@ test('a step is outdated even if 1,000 other changes come first', async (t) => {
     step('check', verify)`, Object.fromEntries([['z', ''], ...Array.from({ length: 1010 }, (_, i) => [`a/${i}`, ''])]));
   await project.failAndCorrect({});
   await project.sh('echo new | tee a/* z');
-  assert.match(advice(await project.exits(11, 'resume'))[1], /--reuse first --reuse last/);
+  assert.match(await project.exits(11, 'resume'), /"first" is outdated[^]*"last" is outdated/);
 });
 
 test('a declared input may be named through a link to the project', async (t) => {
@@ -224,13 +218,13 @@ test('a declared input may be named through a link to the project', async (t) =>
   project.defer(() => project.sh('rm "$PWD.link"'));
   project.env.FILE = `${project.root}.link/conf`;
   await project.failAndCorrect();
-  assert.match(await project.exits(11, 'resume'), /conf has changed/);
+  assert.match(await project.exits(0, 'resume'), /conf has changed.*so this resume repeats "read"/);
 });
 
 test('a failure after --reuse offers to apply the change after all', async (t) => {
   const project = await checkout(t, `${BUILD}\n${UPLOAD}\nstep('test', function() change 'grep new live && test -e ready' end)`);
   await project.failAndCorrect();
-  const [, reuse] = advice(await project.exits(11, 'resume'));
+  const reuse = keeping(await project.exits(11, 'resume'));
   const [, rewind] = advice(await project.follow(1, reuse));
   assert.match(rewind, /resume .*--from build.*it was kept without/);
   assert.doesNotMatch(await project.follow(1, rewind), /it was kept without/);

@@ -1,4 +1,4 @@
-// A correction is one question, whose first answer applies it.
+// A correction is one question, whose only answer is its plan.
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 
@@ -7,82 +7,75 @@ import { Project } from '../../../support/project.mjs';
 import { TerminalRun } from '../../../support/terminal_run.mjs';
 import { status } from '../../web/server.mjs';
 import { checkout, COMMIT, corrected } from './checkout.mjs';
-import { advice, applying } from './project.mjs';
+import { advice, applying, flagsOf, planIn } from './project.mjs';
 
 const BUILD = "step('build', function() change 'cp conf out' end)";
 const PACK = "step('pack', function() change 'cp out live' end)";
 const PAY = "step('pay', function() process.sh 'echo paid $(cat out) >>paid' end)";
-const flags = (line) => line.replace(/^runbook \S+ \S+ *| *#.*/g, '');
 
-test('the first answer applies the change, in the report and in JSON', async (t) => {
+test('the plan is the only answer, in the report and in JSON', async (t) => {
   const project = await corrected(t, `${BUILD} step('look', function() process.sh { 'cat out', reads = true } end)`);
   const report = await project.exits(11, 'resume');
-  const answers = advice(report);
-  assert.deepEqual(answers.map(flags), ['--from build', '--reuse build']);
-  assert.match(answers[0], /# recommended: applies the change, and repeats "build", "look"$/);
-  assert.deepEqual(printed(report), answers);
-  assert.deepEqual((await status(project)).next.slice(0, 2).map(flags), ['--from build', '--reuse build']);
-  assert.doesNotMatch(await project.follow(0, answers[0]), /warning/);
+  assert.deepEqual(printed(report).map(flagsOf), ['--rerun look --ANSWER build']);
+  const { next, choices } = await status(project);
+  assert.match(next[0], /^runbook status /);
+  assert.deepEqual(choices.map(({ command }) => command), [planIn(report)]);
+  await project.follow(2, planIn(report));
+  assert.equal(project.read('out'), 'old');
+  assert.doesNotMatch(await project.applyChange(report), /warning/);
   assert.equal(project.read('out'), 'new');
 });
 
-describe('status is first if the repetition is not harmless, and the printed command has --yes', { concurrency: 2 }, () => {
+describe("a later step is undecided, and its entry names a repetition's risk", { concurrency: 2 }, () => {
   const CASES = {
-    'a finished non-idempotent call': [PAY, /"pay" \(not idempotent\)/],
-    'a uuid': ["step('s', function() change('echo ' .. uuid() .. ' >>keys') end)", /"s" would get a new uuid/],
-    'a generated secret': ["step('s', function() require('crypto').random { keep = 'password' } change ':' end)", /"s" may generate a new secret/],
-    'an undo': ["step('s', { undo = function() end }, function() change ':' end)", /the undo of "s"/],
-    'a later change': [PACK, /"build" ran before "pack", and now sees its changes/],
-    'a value that the run changes': [`step('s', function() return process.sh { 'echo 3', reads = true }.text end) ${PACK}`, /"s" may lose a value/],
-    'a value that its own step changes': ["step('s', function() local n = fs.read 'db' change ':' return n end)", /"s" may lose a value/],
+    'a finished non-idempotent call': [PAY, /"pay" follows "build"; it is not idempotent/],
+    'a uuid': ["step('s', function() change('echo ' .. uuid() .. ' >>keys') end)", /"s" follows "build"; a rerun gets a new uuid/],
+    'a generated secret': [
+      "step('s', function() require('crypto').random { keep = 'password' } change ':' end)", /"s" follows "build"; a rerun may generate a new secret/,
+    ],
+    'an undo': ["step('s', { undo = function() end }, function() change ':' return 1 end)", /"s" follows "build"; a rerun replaces the result for its undo/],
+    'a later change': [PACK, /"pack" follows "build"\./],
+    'a value that the run changes': [
+      `step('s', function() return process.sh { 'echo 3', reads = true }.text end) ${PACK}`, /"s" follows "build"; its result is from before a side effect/,
+    ],
+    'a value that its own step changes': ["step('s', function() local n = fs.read 'db' change ':' return n end)", /"s" follows "build"/],
   };
   for (const [name, [steps, reason]] of Object.entries(CASES)) {
     test(name, async (t) => {
       const project = await corrected(t, `${BUILD} ${steps}`, undefined, { conf: 'old', db: 'original' });
       const report = await project.exits(11, 'resume');
-      assert.match(printed(report)[0], /^runbook status /);
-      assert.equal(flags(applying(report)), '--from build --yes');
-      assert.match(applying(report), reason);
-      assert.doesNotMatch(report, /recommended/i);
-      const { next } = await status(project);
-      assert.match(next[0], /^runbook status /);
-      assert.doesNotMatch(next.join(), /--yes/, 'JSON does not show what a command repeats');
+      assert.match(flagsOf(planIn(report)), /^--ANSWER build( --ANSWER \w+)+$/);
+      assert.match(report, reason);
+      assert.doesNotMatch((await status(project)).next.join(), /--yes|--rerun|--ANSWER/, 'next has no command that repeats or needs editing');
       await project.exits(2, 'resume', '--from', 'build');
       assert.equal(project.read('out'), 'old');
-      await project.follow(0, applying(report));
+      await project.applyChange(report);
       assert.equal(project.read('out'), 'new');
     });
   }
 });
 
-test('the answer that applies a change keeps a marked step', async (t) => {
+test('the plan asks about a marked step, which can be kept', async (t) => {
   const project = await checkout(t, `${BUILD} step('s', function() verify() change 'touch s' end) step('check', verify)`);
   await project.exits(1, 'run', 'r.lua');
   await project.exits(0, 'mark', '@last', 's', 'done', '--reason', 'by hand');
   await project.exits(1, 'resume');
   project.writeAll({ conf: 'new', online: '' });
-  await project.follow(0, advice(await project.exits(11, 'resume'))[0]);
+  const report = await project.exits(11, 'resume');
+  assert.match(report, /"s" follows "build"; a rerun discards its skip or mark/);
+  await project.follow(0, applying(report, ['s']));
   assert.deepEqual([project.read('out'), project.exists('s')], ['new', false]);
 });
 
-test('a rerun is first if --from would renew the idempotency key of the failed step', async (t) => {
+test('the plan keeps the idempotency key of the failed step, which --from would renew', async (t) => {
   const project = await checkout(t, `${BUILD}
     step('ask', function() process.sh { 'echo ' .. uuid() .. ' >>keys; test -e online', reads = true } end)`);
   await project.failAndCorrect();
-  const [first] = advice(await project.exits(11, 'resume'));
-  assert.match(first, /--rerun build +# recommended/);
+  const first = applying(await project.exits(11, 'resume'));
+  assert.equal(flagsOf(first), '--rerun build');
   assert.match(await project.exits(2, 'resume', '--from', 'build'), /"ask" would get a new uuid/);
   await project.follow(0, first);
   assert.deepEqual([project.read('out'), new Set(project.lines('keys')).size], ['new', 1]);
-});
-
-test('a rerun is first if it suffices for a corrected list', async (t) => {
-  const project = await checkout(t, `local names = step('list', function() return process.sh { 'cat payees', decode = 'lines', reads = true }.value end)
-    each('pay', names, function(name) assert(name ~= 'typo', 'invalid address') process.sh('echo ' .. name .. ' >>paid') end)`,
-  { payees: 'ada\ntypo\n' });
-  await project.failAndCorrect({ payees: 'ada\nbob\n' });
-  await project.follow(0, advice(await project.exits(11, 'resume'))[0]);
-  assert.deepEqual(project.lines('paid'), ['ada', 'bob']);
 });
 
 const PAYOUT = (between) => `local rows = step('list', function() return fs.rows 'list' end) ${between}
@@ -94,8 +87,8 @@ const payout = async (t, between) =>
 
 test('only the list is read again, even if other steps precede its loop', async (t) => {
   const project = await payout(t, "step('open', function() process.sh 'echo >>batches' end)");
-  const [first] = advice(await project.exits(11, 'resume'));
-  assert.equal(flags(first), '--rerun list');
+  const first = applying(await project.exits(11, 'resume'));
+  assert.equal(flagsOf(first), '--rerun list');
   assert.match(await project.exits(2, 'resume', '--from', 'list'), /"pay\/ada" and 1 more would get a new uuid/);
   assert.doesNotMatch(await project.follow(0, first), /--rerun/);
   assert.deepEqual([project.lines('paid').length, project.read('batches')], [3, '\n']);
@@ -103,9 +96,7 @@ test('only the list is read again, even if other steps precede its loop', async 
 
 test('a step that has used the old list stops that rerun before the next item', async (t) => {
   const project = await payout(t, "step('open', function() process.sh('echo ' .. rows[3][2] .. ' >>batches') end)");
-  const [first] = advice(await project.exits(11, 'resume'));
-  assert.match(first, /asks again if the new list affects that work/);
-  const output = await project.follow(11, first);
+  const output = await project.follow(11, applying(await project.exits(11, 'resume')));
   assert.match(output, /since "open" used it/);
   assert.doesNotMatch(output, /completed with the old result/);
   assert.equal(project.lines('paid').length, 2);
@@ -114,7 +105,7 @@ test('a step that has used the old list stops that rerun before the next item', 
 test('an answer about a finished call of the failed step applies the change', async (t) => {
   const project = await corrected(t, "step('s', function() process.sh { 'cat >>sent', stdin_file = 'conf' } verify() end)");
   const report = await project.exits(11, 'resume');
-  assert.deepEqual(advice(report).slice(0, 2).map(flags), ['--reuse s', '--from s --yes']);
+  assert.deepEqual(printed(report).map(flagsOf), ['--ANSWER s']);
   await project.follow(0, applying(report));
   assert.equal(project.read('sent'), 'oldnew');
 });
@@ -123,42 +114,44 @@ test('an interrupted call is resolved before anything is repeated', async (t) =>
   const project = await checkout(t, `${BUILD} ${PAY} step('s', function() process.sh 'kill -9 $PPID' end)`);
   await project.exits(null, 'run', 'r.lua');
   await project.sh('while test -s .runbook/runs/*/children.lock; do sleep 0.05; done; sleep 0.05; printf new >conf');
-  const [, done, notDone, first] = advice(await project.exits(11, 'resume'));
+  const report = await project.exits(11, 'resume');
+  const [, done, notDone, plan] = advice(report);
   assert.match(done, /^runbook mark \S+ s call-done/);
   assert.match(notDone, /^runbook mark \S+ s not-done/);
-  assert.match(first, /--from build --yes +# after you mark the interrupted call/);
-  const repeated = (report) => /call-done[^]*Then repeat this command\.\s+(runbook .*)/.exec(report)[1];
-  const again = repeated(await project.follow(11, first));
-  assert.match(again, /--from build --yes$/);
+  assert.match(plan, /--ANSWER build --ANSWER pay.*# after you mark the interrupted call/);
+  const repeated = (output) => /call-done[^]*Then repeat this command\.\s+(runbook .*)/.exec(output)[1];
+  assert.match(repeated(await project.follow(11, applying(report, ['s']))), /--rerun build --rerun pay/);
   const unconfirmed = await project.exits(11, 'resume', '--from', 'build');
   assert.match(unconfirmed, /will be repeated:\n +pay/);
-  assert.equal(repeated(unconfirmed), again);
+  assert.match(repeated(unconfirmed), /--from build --yes$/);
   assert.equal(project.read('paid'), 'paid old\n');
   await project.sh(`${notDone}\nsed -i 's/kill -9 $PPID/true/' r.lua`);
-  await project.follow(0, again);
+  await project.applyChange(await project.exits(11, 'resume'));
   assert.equal(project.read('paid'), 'paid old\npaid new\n');
 });
 
-test('--from starts at the steps that follow an edited step which was inserted', async (t) => {
+test('the plan covers the steps that follow an edited step which was inserted', async (t) => {
   const project = await corrected(t, `if false then step('new', function() change 'cp conf out' end) end
     step('pack', function() change 'touch out; cp out live' end) ${PAY}`, "sed -i 's/if false/if true/' r.lua; rm online");
   await project.exits(1, 'resume', '--reuse', 'pack', '--reuse', 'pay');
   project.writeAll({ conf: 'new', online: '' });
   const command = applying(await project.exits(11, 'resume'));
-  assert.equal(flags(command), '--from pack --yes');
+  assert.equal(flagsOf(command), '--rerun new --rerun pack --rerun pay');
   await project.follow(0, command);
   assert.equal(project.read('live'), 'new');
 });
 
-test('one key applies the change, and the question stays on the screen', async (t) => {
+test('a terminal has no default, and the questions stay on the screen', async (t) => {
   const project = await corrected(t, `${BUILD} ${PAY} ${PACK}`);
   const terminal = new TerminalRun(project, ['resume'], null);
-  await terminal.shows(/re\[u\]se[^]*\[f\]rom +applies[^]*\[s\]elect[^]*your choice:/);
+  await terminal.shows(/"build" is outdated[^]*r\[e\]run[^]*re\[u\]se[^]*your choice:/);
   terminal.press('Enter');
   await terminal.shows(/Enter is not a valid choice/);
-  terminal.press('f');
-  await terminal.shows(/exit 0\./);
-  assert.match(terminal.screen, /conf has changed since it was read while "build" ran[^]*\[f\]rom[^]*: f\n[^]*✓ build/);
+  for (const next of [/"pay" follows[^]*your choice:/, /"pack" follows[^]*your choice:/, /exit 0\./]) {
+    terminal.press('e');
+    await terminal.shows(next);
+  }
+  assert.match(terminal.screen, /conf has changed since it was read while "build" ran[^]*r\[e\]run[^]*: e\n[^]*✓ build/);
   assert.equal(terminal.screen.match(/· resumed/g).length, 1);
   assert.doesNotMatch(terminal.screen, /rewound to|y\/N/);
   assert.deepEqual([project.read('live'), project.read('paid')], ['new', 'paid old\npaid new\n']);
@@ -180,7 +173,7 @@ describe('the steps after a rerun stay in doubt if their input is not compared',
     const project = await corrected(t, `${UNSEEN} ${HEALTH}`);
     await project.exits(1, 'resume', '--rerun', 'build');
     const [, second] = advice(await project.exits(1, 'resume'));
-    assert.equal(flags(second), '--from pack --yes');
+    assert.equal(flagsOf(second), '--from pack --yes');
     assert.doesNotMatch(await project.follow(0, second), KEPT);
   });
 
@@ -190,24 +183,22 @@ describe('the steps after a rerun stay in doubt if their input is not compared',
   });
 });
 
-test('a tag, an inserted step and an old commit are one question, which names the removal first', async (t) => {
+test('a tag, an inserted step and an old commit are one question, which names the tag\'s removal', async (t) => {
   const project = await corrected(t, `if false then step('docs', function() change 'cp conf out' end) end
     step('commit', function() return process.sh { 'git rev-parse HEAD', reads = true }.text end)
     step('tag', function() process.sh 'sed -i s/x/y/ conf; git tag v2' end)`, `sed -i 's/if false/if true/' r.lua; ${COMMIT} -a`);
-  const terminal = new TerminalRun(project, ['resume'], null, { columns: 200, rows: 40 });
-  const question = await terminal.answer(/your choice:/, 'x');
-  await terminal.exits(11);
+  const question = await project.exits(11, 'resume');
   for (const finding of [/has "docs" before/, /"commit" has \w{12} in its result/, /"tag" has tagged/]) assert.match(question, finding);
-  await project.follow(0, /git tag -d v2 && runbook resume \S+ --from commit --yes/.exec(question)[0]);
+  await project.follow(0, `${/git tag -d v2$/m.exec(question)[0]} && ${applying(question)}`);
   assert.equal(await project.sh('git rev-parse v2'), await project.sh('git rev-parse HEAD'));
 });
 
 test('the rerun of a list includes the steps that derive values from it, but no other read', async (t) => {
   const project = await payout(t, `step('count', function() return process.sh { 'echo 3', reads = true }.text end)
     local all = rows rows = step('filter', function() return all end)`);
-  const answers = advice(await project.exits(11, 'resume'));
-  assert.deepEqual(answers.slice(0, 2).map(flags), ['--rerun list --rerun filter', '--reuse list']);
-  assert.doesNotMatch(await project.follow(0, answers[0]), /warning/);
+  const command = applying(await project.exits(11, 'resume'));
+  assert.equal(flagsOf(command), '--rerun list --rerun filter');
+  assert.doesNotMatch(await project.follow(0, command), /warning/);
   assert.equal(project.lines('paid').length, 3);
 });
 
@@ -226,12 +217,12 @@ test('every command that renews an idempotency key says so', async (t) => {
   assert.doesNotMatch(await project.exits(1, 'resume', '--rerun', 'check'), /idempotency/);
 });
 
-test('a step that the selection leaves out gets no warning', async (t) => {
+test('a step that the terminal has kept gets no warning', async (t) => {
   const project = await corrected(t, `${BUILD} ${PAY} ${PACK}`);
   const terminal = new TerminalRun(project, ['resume']);
-  await terminal.answer(/\[s\]elect/, 's');
-  await terminal.shows(/numbers of the steps/);
-  terminal.press('1 3', 'Enter');
+  await terminal.answer(/"build" is outdated/, 'e');
+  await terminal.answer(/"pay" follows/, 'u');
+  await terminal.answer(/"pack" follows/, 'e');
   await terminal.exits(0);
   assert.doesNotMatch(terminal.screen, /warning/);
   assert.deepEqual([project.read('live'), project.read('paid')], ['new', 'paid old\n']);
@@ -246,7 +237,7 @@ for (const [name, list, code] of [['a later row', 'ann 10\nbob 20\n', 0], ['a pa
     end`);
     await project.exits(1, 'run', 'r.lua');
     project.write('list', list);
-    assert.match(await project.exits(11, 'resume'), /keeps "pay ann"; asks again.*\n +runbook resume \S+ --rerun read\n/);
+    assert.match(await project.exits(11, 'resume'), /runbook resume \S+ --ANSWER read --ANSWER 'pay ann'\n/);
     await project.exits(code, 'resume', '--rerun', 'read');
     assert.deepEqual(project.lines('paid'), code === 0 ? ['ann 10', 'bob 20'] : ['ann 10']);
   });

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 
 import { checkout, corrected } from './checkout.mjs';
-import { advice, InputProject } from './project.mjs';
+import { InputProject, keeping } from './project.mjs';
 
 for (const [kind, option] of [['a non-idempotent', ''], ['an idempotent', 'idempotent = true']]) {
   describe(`${kind} command with creates`, { concurrency: 2 }, () => {
@@ -83,7 +83,7 @@ describe('a withdrawn skip or mark', { concurrency: 2 }, () => {
 
   test('runs with --reuse, which keeps the later steps', async (t) => {
     const project = await withdrawn(t, `step('add', ${ADD})\n${PACK}`, 'skip add');
-    const keep = advice(await project.exits(11, 'resume')).find((line) => line.includes('--reuse pack'));
+    const keep = keeping(await project.exits(11, 'resume'));
     await project.follow(10, keep);
     await project.exits(0, 'resume', '--approve', 'go');
     assert.deepEqual([project.read('out'), project.read('live.log')], ['x', '']);

@@ -34,13 +34,12 @@ describe('a question about 20 finished steps fits on a screen of 80 by 30', { co
       const project = await corrected(t, twentySteps(body));
       const report = reportIn(await project.exits(11, 'resume'));
       assert.ok(rows(report) < SCREEN.rows, report);
-      assert.match(await project.exits(0, 'status'), /\d deploy part 20\b/);
+      assert.match(await project.exits(0, 'status'), /"deploy part 20" (is outdated|follows)/);
       const terminal = new TerminalRun(project, ['resume'], null, SCREEN);
       await terminal.shows(/conf has changed[^]*your choice:/);
-      terminal.press('s', 'Enter');
-      await terminal.shows(/ 1 deploy part[^]*\d deploy part 20[^]*numbers of the steps/);
-      terminal.press('Enter');
-      await terminal.shows(/RB1227 {2}conf has changed[^]*exit 11\./);
+      terminal.press('x');
+      await terminal.shows(/exit 11\./);
+      assert.match(terminal.screen, /RB1227 {2}conf has changed/);
       assert.doesNotMatch(terminal.screen, /--yes/);
     });
   }
@@ -192,23 +191,24 @@ test('a resume does not announce the old command of a corrected step', async (t)
 test('a correction states each fact once, and JSON omits the answer that repeats a non-idempotent call', async (t) => {
   const project = await corrected(t, `${ORDER}\n${DEPLOY}`);
   const output = await project.exits(11, 'resume');
-  assert.doesNotMatch(output, /uncommitted|on_replay|echo new|now sees[^]*now sees/);
-  assert.match(answer(output, '--from'), /--from render --yes +# .*repeats "render", "back up", "migrate" \(not idempotent\), "install"; "render" ran before/);
-  assert.deepEqual((await status(project)).next.map((command) => command.replace(/^runbook (\w+) \S+/, '$1')),
-    ['status', 'resume --reuse render', 'cancel']);
+  assert.doesNotMatch(output, /uncommitted|on_replay|echo new|has changed[^]*has changed/);
+  assert.match(output, /--ANSWER order --ANSWER render --ANSWER 'back up' --ANSWER migrate --ANSWER install\n/);
+  assert.deepEqual((await status(project)).next.map((command) => command.replace(/^runbook (\w+) \S+/, '$1')), ['status', 'cancel']);
   const terminal = new TerminalRun(project, ['resume']);
-  await terminal.answer(/"check" failed/, 'f');
+  await terminal.answer(/"render" is outdated/, 'e');
+  await terminal.answer(/"order" may be needed again before "\w+"; it is not idempotent/, 'u');
+  for (const step of ['back up', 'migrate', 'install']) await terminal.answer(new RegExp(`"${step}" follows`), 'e');
   await terminal.exits(0);
   assert.deepEqual(['live', 'db', 'orders'].map((name) => project.read(name)), ['new', 'new\nnew\n', '\n']);
 });
 
-test('the web UI shows the answers first, and repeats the selected or all later steps', async (t) => {
-  for (const [fields, backup] of [[{ 'c.1': 'select', 'c.1.1': 'on', 'c.1.4': 'on' }, ''], [{ 'c.1': '--from' }, 'new\n']]) {
+test('the web UI shows the questions first, and repeats the selected or all later steps', async (t) => {
+  for (const [verdict, backup] of [['--reuse', ''], ['--rerun', 'new\n']]) {
     const project = await corrected(t, DEPLOY);
     await project.exits(11, 'resume');
     const [server, { run }] = [await serve(project), await status(project)];
-    assert.match((await server.form(run, 'resume')).html, /value="--from"[^]*migrate \(not idempotent\)[^]*<table/);
-    await server.act(run, 'resume', '', fields);
+    assert.match((await server.form(run, 'resume')).html, /name="verdict\.1"[^]*migrate.*it is not idempotent[^]*<table/);
+    await server.act(run, 'resume', '', { 'verdict.1': '--rerun', 'verdict.2': verdict, 'verdict.3': verdict, 'verdict.4': '--rerun' });
     await server.shows(run, /Succeeded/);
     assert.deepEqual([project.read('live'), project.read('db.bak')], ['new', backup]);
   }
