@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 
-import { advice } from '../../support/advice.mjs';
+import { advice, keeping } from '../../support/advice.mjs';
 import { checkout, corrected } from '../files/inputs/checkout.mjs';
 
 const RENDER = "step('<a>', function() change 'cp conf out' end)";
@@ -34,32 +34,30 @@ async function outcome(t, steps, names) {
   const stop = await project.runbook('resume');
   const commands = advice(stop.output).map((line) => line
     .replace(/^runbook (\S+) \S+/, '$1')
-    .replace(/ +# (recommended)?.*/, ' $1')
+    .replace(/ +#.*/, '')
     .replace(/\w+/g, (word) => Object.keys(names).find((key) => names[key] === word) ?? word)
     .trim());
   return { stop: stop.code, commands, from: (await project.runbook('resume', '--from', names.a)).code };
 }
 
-describe('renaming every step and file changes no exit code and no recommendation', { concurrency: 2 }, () => {
+describe('renaming every step and file changes no exit code and no plan', { concurrency: 2 }, () => {
   for (const [name, [steps, isHarmless]] of Object.entries(SCENARIOS)) {
     test(name, async (t) => {
       const plain = await outcome(t, steps, NAMES[0]);
       assert.deepEqual(await outcome(t, steps, NAMES[1]), plain);
       assert.deepEqual([plain.stop, plain.from], [11, isHarmless ? 0 : 2]);
-      if (isHarmless) assert.match(plain.commands[0], /^resume .* recommended$/);
-      else assert.match(plain.commands.join('\n'), /^status\nresume --from a\S* --yes\n/);
+      assert.match(plain.commands.join('\n'), /^resume( --\w+ [abc]\S*)* --ANSWER [abc]\S*$/);
     });
   }
 });
 
-test('after a fix for the item that failed, the first answer keeps the finished payments', async (t) => {
+test('after a fix for the item that failed, the plan can keep the finished payments', async (t) => {
   const project = await checkout(t, "each('pay', { 'a', 'b', 'c' }, function(who) process.sh('sh pay ' .. who) end)",
     { pay: 'test $1 != c && echo $1 >>ledger.log' });
   await project.failAndCorrect({ pay: 'echo $1 >>ledger.log' });
-  const [look, keep, repeat] = advice(await project.exits(11, 'resume'));
-  assert.match(repeat, /--from pay --yes +# applies the change, and repeats "pay" \(not idempotent\)/);
-  assert.match(await project.follow(0, look), /Next: choose one\.\n +Keeps the finished work/);
-  await project.follow(0, keep);
+  const report = await project.exits(11, 'resume');
+  assert.match(report, /"pay" is outdated; it is not idempotent/);
+  await project.follow(0, keeping(report));
   assert.deepEqual(project.lines('ledger.log'), ['a', 'b', 'c']);
 });
 

@@ -2,9 +2,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
-import { advice } from '../../support/advice.mjs';
+import { advice, applying } from '../../support/advice.mjs';
 import { Project, runbook } from '../../support/project.mjs';
-import { TerminalRun } from '../../support/terminal_run.mjs';
 import { serve, status } from '../web/server.mjs';
 
 function projectWith(t, recipe) {
@@ -69,17 +68,16 @@ async function failAndCorrect(project) {
   return type(project, advice(first)[0], 11);
 }
 
-test('a rewind that repeats a finished call names it, asks first, and is not in JSON', async (t) => {
+test('a plan names a finished payment, and neither its command nor JSON repeats it without an answer', async (t) => {
   const project = projectWith(t, release(`step('pay', function() process.run { 'work', 'paid' } end)`));
-  assert.match(suggestion(await failAndCorrect(project), '--from upload'), /repeats .*"pay" \(not idempotent\)/);
-  const line = suggestion(await type(project, 'runbook status', 0), '--from upload');
-  assert.match(line, /repeats .*"pay" \(not idempotent\)/);
-  assert.doesNotMatch((await status(project)).next.join(), /rewind|--rerun pay/);
-  const terminal = new TerminalRun(project, line.split(/--yes|#/)[0].trim().split(' ').slice(1), null);
-  await terminal.expect('[y/N]');
-  terminal.press('y', 'Enter');
-  await terminal.exits(0);
-  assert.deepEqual(project.lines('ledger'), ['paid', 'paid']);
+  const report = await failAndCorrect(project);
+  for (const text of [report, await type(project, 'runbook status', 0)]) {
+    assert.match(text, /"pay" follows "upload"; it is not idempotent/);
+    await type(project, suggestion(text, '--ANSWER pay'), 2);
+  }
+  assert.doesNotMatch((await status(project)).next.join(), /rewind|--from|--rerun pay|--ANSWER/);
+  await type(project, applying(report, ['pay']), 0);
+  assert.deepEqual(project.lines('ledger'), ['paid']);
 });
 
 const DEAD_ENDS = {

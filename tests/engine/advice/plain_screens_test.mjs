@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 
+import { applying } from '../../support/advice.mjs';
 import { Project, runbook } from '../../support/project.mjs';
 import { commandLines } from '../stops/printed_commands.mjs';
 
@@ -77,7 +78,7 @@ test('a failed command after such a mark does not offer that', async (t) => {
   assert.doesNotMatch(await project.exits(1, 'resume'), /--result/);
 });
 
-test('the first answer for a deleted input starts at the work that may create it', async (t) => {
+test('the plan for a deleted input covers the work that may create it', async (t) => {
   const project = projectWith(t, `step('build', function() sh { 'mkdir -p build; echo app >build/app', idempotent = true } end)
 step('pack', function() sh { 'cat build/app >package', idempotent = true } end)
 step('check', function() assert(require('fs').exists 'fixed') end)`);
@@ -85,9 +86,9 @@ step('check', function() assert(require('fs').exists 'fixed') end)`);
   await project.start('rm', '-r', 'build').ended;
   project.write('fixed', '');
   const report = await project.exits(11, 'resume');
-  assert.doesNotMatch(report, /recommended|backup/i);
+  assert.match(report, /"build" may have built build\/app/);
   assert.match(await project.exits(0, 'status'), /needs a decision/);
-  await follow(project, report, '--from', 0);
+  await project.exits(0, ...applying(report).split(' ').slice(1));
 });
 
 test('an item is shown as it was written, and that name can be typed', async (t) => {

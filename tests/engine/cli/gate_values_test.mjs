@@ -64,7 +64,7 @@ describe('the values of an approval', { concurrency: 2 }, () => {
     ['a finished step', `step('review', function() log(p.other) ${GATE} end)`, 'review/send'],
     ['a group whose failure was caught', `pcall(group, 'first', function() ${GATE} step('try', error) end)`, 'first/send'],
   ]) {
-    test(`a gate inside ${place} stops a resume that changes its values`, async (t) => {
+    test(`a gate inside ${place} asks again in a resume that changes its values, unless --reuse names it`, async (t) => {
       const project = new Project(t);
       project.write('r.lua', `local changing = param.integer { default = 1, may_change = true }
         local p = recipe { params = { n = changing, other = changing } }
@@ -73,15 +73,14 @@ describe('the values of an approval', { concurrency: 2 }, () => {
         step('pay', function() error 'declined' end)`);
       assert.match(await project.exits(1, 'run', 'r.lua', '--approve', path), /declined/);
       await project.exits(1, 'resume', '-p', 'other=2');
-      const report = await project.exits(11, 'resume', '-p', 'n=999');
-      assert.match(report, new RegExp(`a shown value has changed since "${path}" used it[^]*--reuse ${path}`));
       await project.exits(1, 'resume', '-p', 'n=999', '--reuse', path);
       await project.exits(1, 'resume', '-p', 'n=999');
-      await project.exits(11, 'resume', '-p', 'n=500');
-      assert.match(await project.exits(10, 'resume', '-p', 'n=500', '--rerun', path), /1 -> 500/);
+      const report = await project.exits(10, 'resume', '-p', 'n=500');
+      assert.match(report, new RegExp(`a shown value has changed since "${path}" used it[^]*1 -> 500`));
+      assert.doesNotMatch(report, /declined/);
     });
 
-    test(`a gate inside ${place} stops a resume in which setup changes its values`, async (t) => {
+    test(`a gate inside ${place} asks again in a resume in which setup changes its values`, async (t) => {
       const project = new Project(t, { AMOUNT: '10' });
       project.write('r.lua', `local p = setup(function()
           return { amount = require('process').sh { 'printenv AMOUNT', reads = true }.text, other = require('process').sh { 'echo $$', reads = true }.text }
@@ -91,11 +90,10 @@ describe('the values of an approval', { concurrency: 2 }, () => {
         step('count', function() gate('list', { show = { count = #require('fs').list '.' } }) end)
         step('pay', function() error 'declined' end)`);
       assert.match(await project.exits(1, 'run', 'r.lua', '--approve', path, '--approve', 'count/list'), /declined/);
-      for (const [amount, code, ...flags] of [[10, 1], [999, 11], [10, 1], [999, 11], [999, 1, '--reuse', path], [999, 1], [500, 11]]) {
+      for (const [amount, code, ...flags] of [[10, 1], [999, 1, '--reuse', path], [999, 1], [500, 10]]) {
         project.env.AMOUNT = String(amount);
-        assert.match(await project.exits(code, 'resume', ...flags), code === 1 ? /declined/ : /a shown value has changed/);
+        assert.match(await project.exits(code, 'resume', ...flags), code === 1 ? /declined/ : /a shown value has changed[^]*10"? -> "?500/);
       }
-      assert.match(await project.exits(10, 'resume', '--rerun', path), /10"? -> "?500/);
       assert.match(await project.exits(1, 'resume', '--approve', path), /declined/);
     });
   }

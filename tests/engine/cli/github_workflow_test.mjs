@@ -198,8 +198,8 @@ test('an approved release whose resume is rejected is not cancelled', async (t) 
   const run = await shop.push({ review }, { 'deploy.lua': recipe });
   assert.match(run.jobs.release.log, /may_change = true/);
   assert.equal(run.jobs.release.result, 'failure');
-  const [, keepWork] = /only rotated.*\n +(runbook .*--may-change token.*)/.exec(run.jobs.release.log);
-  const { code, output } = await shop.operate(run, keepWork);
+  const [plan] = /runbook .*--may-change token.*/.exec(run.jobs.release.log);
+  const { code, output } = await shop.operate(run, plan.replaceAll('--ANSWER', '--reuse'));
   assert.equal(code, 0, output);
   await shop.expectDeployed(await run.start());
 });

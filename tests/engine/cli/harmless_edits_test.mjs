@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 
+import { keeping } from '../../support/advice.mjs';
 import { runbook } from '../../support/paths.mjs';
 import { EVERYWHERE, SAME_DIRECTORY, testIn } from '../../support/resume_place.mjs';
 import { CHECK, EditedProject, inside, loop, step } from './edited_project.mjs';
@@ -15,7 +16,7 @@ const nested = (items, options) => `each('l', { ${items} }, ${options}, function
 end)`;
 const READY = `setup(function() return require('fs').exists 'ready' end)`;
 
-/** By default, the edit fixes the failed step. `answer` is that of the question about outdated steps, if there is one. */
+/** By default, the edit fixes the failed step. With `keeps`, the operator keeps the outdated steps if runbook asks about them. */
 const CASES = {
   'an appended step': { before: [A, CHECK], after: [A, CHECK, LAST], ledger: 'a last' },
   'a fixed failed step': { before: [A, CHECK, LAST], ledger: 'a last' },
@@ -23,8 +24,8 @@ const CASES = {
   'a deleted failed step': { before: [A, CHECK, LAST], after: [A, LAST], ledger: 'a last' },
   'a deleted step that only checks': { before: [`step('probe', function() sh { 'true', reads = true } end)`, CHECK], after: [CHECK, LAST], ledger: 'last' },
   'a deleted gate': { before: [`gate 'go'`, CHECK], after: [CHECK, LAST], start: '--approve go', ledger: 'last' },
-  'an inserted step': { before: [B, CHECK], after: [A, B, CHECK], answer: '--reuse', ledger: 'b a' },
-  'an inserted step with an equal command': { before: [B, CHECK], after: [step('a', 'b'), B, CHECK], answer: '--reuse', ledger: 'b b' },
+  'an inserted step': { before: [B, CHECK], after: [A, B, CHECK], keeps: true, ledger: 'b a' },
+  'an inserted step with an equal command': { before: [B, CHECK], after: [step('a', 'b'), B, CHECK], keeps: true, ledger: 'b b' },
   '--rerun after an edit': { before: [A, inside('step', 'p', B), loop('l', ['c']), CHECK], flags: '--rerun a', ledger: 'a b c a' },
   '--rerun before steps that depend on a read': {
     before: [A, inside('step', 'p', `for _, name in ipairs(sh { 'echo b', reads = true, decode = 'lines' }.value) do`, `step(name, function() act(name) end)`, 'end'), CHECK],
@@ -32,7 +33,7 @@ const CASES = {
     ledger: 'a b a',
   },
   '--from after an edit': { before: [A, B, CHECK], after: [A, step('c', 'b'), CHECK], flags: '--from b --yes', ledger: 'a b b' },
-  'an edited finished parent': { before: [inside('step', 'p', A), CHECK], after: [inside('step', 'p', `log 'x'`, A), CHECK, LAST], answer: '--reuse', ledger: 'a last' },
+  'an edited finished parent': { before: [inside('step', 'p', A), CHECK], after: [inside('step', 'p', `log 'x'`, A), CHECK, LAST], keeps: true, ledger: 'a last' },
   'a skip of a later step': { before: [CHECK, A, B], skip: 'a', ledger: 'b' },
   'a skip of a later sleep': { before: [CHECK, `sleep('pause', '1h')`, B], skip: 'pause', ledger: 'b' },
   'a skip of a later nested step': { before: [CHECK, inside('step', 'p', A, B)], skip: 'p/b', ledger: 'a' },
@@ -46,7 +47,7 @@ const CASES = {
   'a skip of a step of a called recipe': { before: [CHECK, `run_recipe 'child.lua'`], files: { 'child.lua': [A, B, C] }, skip: 'child/b', ledger: 'a c' },
   'a skip before a step that polls': { before: [CHECK, `step('poll', function() repeat until sh { 'echo up', reads = true }.text == 'up' end)`, A, B], skip: 'a', ledger: 'b' },
   'added items': { before: [loop('l', ['b']), CHECK], after: [loop('l', ['a', 'b', 'c']), CHECK], ledger: 'b a c' },
-  'concurrent items': { before: [nested(`'a', 'b', 'c'`, '{ jobs = 3, keep_going = true }')], answer: '--reuse', ledger: 'a b c', isSorted: true },
+  'concurrent items': { before: [nested(`'a', 'b', 'c'`, '{ jobs = 3, keep_going = true }')], keeps: true, ledger: 'a b c', isSorted: true },
   'batched items': {
     before: [`each('l', { 'a', 'b', 'c' }, { batches = 1, check = function() return true end },`, `function(item) if item == 'c' then check() end act(item) end)`, CHECK],
     ledger: 'a b c',
@@ -67,19 +68,19 @@ const CASES = {
   'two steps that swap their names': {
     before: [A, B, CHECK],
     after: [step('b', 'a', `{ renamed_from = 'a' }`), step('a', 'b', `{ renamed_from = 'b' }`), CHECK, LAST],
-    answer: '--reuse',
+    keeps: true,
     ledger: 'a b last',
   },
   'a step that has moved behind its parent with renamed_from': {
     before: [inside('step', 'p', A, CHECK)],
     after: [inside('step', 'p', CHECK), B, step('a', 'a', `{ renamed_from = 'p/a' }`)],
-    answer: '--reuse',
+    keeps: true,
     ledger: 'a b',
   },
 };
 
 describe('a resume asks nothing about missing work after', { concurrency: 2 }, () => {
-  for (const [name, { before, after = fixed(before), files = {}, start, skip, flags, answer, ledger, isEdited = true, isSorted }] of Object.entries(CASES)) {
+  for (const [name, { before, after = fixed(before), files = {}, start, skip, flags, keeps, ledger, isEdited = true, isSorted }] of Object.entries(CASES)) {
     testIn(EVERYWHERE, name, async (t) => {
       const project = new EditedProject(t);
       for (const [file, steps] of Object.entries({ ...files, 'r.lua': before })) project.recipe(steps, file);
@@ -87,7 +88,7 @@ describe('a resume asks nothing about missing work after', { concurrency: 2 }, (
       if (skip) await project.skip(skip);
       if (isEdited) project.recipe(after);
       const output = await project.exits(0, `touch ready; runbook resume ${flags ?? ''} || test $? = 11`);
-      if (answer && /RB1227/.test(output)) await project.follow(0, answer);
+      if (keeps && /RB1227/.test(output)) await project.exits(0, keeping(project.output));
       assert.match(await project.exits(0, 'runbook status -o json'), /"state": ?"ok"/, output);
       assert.equal(isSorted ? project.lines('ledger').sort().join(' ') : project.ledger(), ledger);
     });

@@ -159,14 +159,14 @@ test('it repeats a failed command, which the advice names without leading with -
 });
 
 test('it never cancels a run with another profile, and is not suggested for one', async (t) => {
-  const project = projectWith(t, `${CLEAN} ${CHECK}`);
+  const project = projectWith(t, `${CLEAN} ${BUILD} ${CHECK}`);
   project.write('runbook.yaml', 'version: 1\nprofiles: { prod: {}, test: {} }\n');
   await project.exits(1, ...RUN, '--profile', 'prod');
   for (const flags of [[], ['--profile', 'test']]) {
     assert.match(await project.exits(12, ...RESTART, ...flags), /RB0108.*uses --profile prod[^]*--fresh/);
     assert.doesNotMatch(await project.exits(12, ...RUN, ...flags), /--restart/);
   }
-  assert.deepEqual(project.lines('effects'), []);
+  assert.deepEqual(project.lines('effects'), ['build']);
   assert.match(await project.exits(12, ...RUN, '--profile', 'prod'), /--restart/);
   await project.exits(1, ...RESTART, '--profile', 'prod');
   assert.deepEqual(await states(project), ['failed', 'cancelled']);

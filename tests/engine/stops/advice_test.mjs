@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
+import { keeping } from '../../support/advice.mjs';
 import { TerminalRun } from '../../support/terminal_run.mjs';
 import { serve } from '../web/server.mjs';
 import { StopProject } from './cases.mjs';
@@ -54,15 +55,17 @@ test('after a mark, the next command still answers the rollback', async (t) => {
   await p.exits(0, 'resume', '--reuse', 'check');
 });
 
-test('the answer to a changed input also passes a rollback', async (t) => {
+test('the plan for a changed input names a rollback, and keeping its steps does not pass that', async (t) => {
   const p = project(t, '');
   p.write('app.conf', 'one');
   await p.fails(`step('read', function() return fs.read 'app.conf' end) ${ROLLBACK}`);
   p.write('app.conf', 'two');
   const stop = await p.exits(11, 'resume');
-  assert.deepEqual(next(stop).slice(0, 3), ['cancel RUN', 'resume RUN --reuse read --reuse check', 'resume RUN --from read --yes']);
-  assert.match(stop, /Only if nothing was rolled back/);
-  await p.exits(0, 'resume', '--reuse', 'read', '--reuse', 'check');
+  assert.deepEqual(next(stop), ['resume RUN --ANSWER read --ANSWER deploy']);
+  assert.match(stop, /may have rolled back step "deploy"/);
+  const rollback = await p.exits(11, ...keeping(stop).split(' ').slice(1));
+  assert.deepEqual(next(rollback), ['cancel RUN', 'resume RUN --reuse check', 'resume RUN --from deploy --yes']);
+  await p.exits(0, 'resume', '--reuse', 'check');
 });
 
 test('an answer in advance does not accept a corrected input', async (t) => {
@@ -135,12 +138,12 @@ test("a recipe's hint is unchanged outside runbook's commands, and its repeated 
 test('a changed input names its steps in quotes', async (t) => {
   const p = project(t, '');
   p.write('app.conf', 'one');
-  await p.fails(`for _, name in ipairs { 'validate inputs', 'configure' } do step(name, function() return fs.read 'app.conf' end) end
+  await p.fails(`for _, name in ipairs { 'validate inputs', 'configure' } do step(name, function() effect(fs.read 'app.conf') end) end
     step('check', verify)`);
   p.write('app.conf', 'two');
   const stop = await p.exits(11, 'resume');
   assert.match(stop, /app\.conf has changed since "validate inputs", "configure" used it/);
-  assert.match(stop, /repeats "validate inputs", "configure"/);
+  assert.match(stop, /"validate inputs" is outdated[^]*"configure" is outdated/);
 
   const server = await serve(p);
   const { run } = await p.json('status');
@@ -148,7 +151,7 @@ test('a changed input names its steps in quotes', async (t) => {
   assert.match(page, /Stopped at outdated work[^]*needs a decision/);
   assert.doesNotMatch(page, /replay conflict/);
   const { html: dialog } = await server.form(run, 'resume');
-  assert.match(dialog, /validate inputs \(outdated\).*2 finished steps<div class="muted">Repeated only if your answer says so/);
+  assert.match(dialog, /&quot;validate inputs&quot; is outdated.*2 finished steps<div class="muted">Repeated only if your answer says so/);
   assert.doesNotMatch(dialog, /will not run again/);
 });
 
@@ -211,7 +214,7 @@ test('a terminal deploys again after a rollback with one key', async (t) => {
 test('a stop before a session keeps a quoted value in its command, and its error line for scripts', async (t) => {
   const p = project(t, '', 'recipe { params = { text = param.string {} } }');
   const flags = ['-p', "text=it's; a (b),  # c: git d"];
-  await p.fails("step('check', verify)", ...flags);
+  await p.fails("step('pay', function() effect 'paid' end) step('check', verify)", ...flags);
   for (const format of ['quiet', 'json']) assert.match(await p.exits(12, 'run', 'r.lua', ...flags, '-o', format), /^error RB0106: .*\nhint: /m);
   const [, command] = /start over\.\n {4}runbook (.*)/.exec(await p.exits(12, 'run', 'r.lua', ...flags));
   await p.sh(`'${p.program}' ${command}`);
@@ -233,12 +236,12 @@ for (const [cause, content, message] of [
     p.write('users', content);
     await p.commit('r.lua users');
     assert.match(await p.exits(1, 'run', 'r.lua'), message);
-    assert.doesNotMatch(await p.exits(1, 'resume'), /applies the change/);
+    assert.doesNotMatch(await p.exits(1, 'resume'), /--rerun list/);
     p.write('users', 'a\nb\n');
     const report = await p.exits(1, 'resume');
-    assert.match(report, /applies the change/);
-    assert.equal(next(report)[0], 'resume RUN --from list');
-    await p.exits(0, 'resume', '--from', 'list');
+    assert.match(report, /\busers has changed .*: repeats "list"/);
+    assert.equal(next(report)[0], 'resume RUN --rerun list');
+    await p.exits(0, 'resume', '--rerun', 'list');
     assert.deepEqual(p.lines('effects'), ['a', 'b']);
   });
 }
@@ -248,8 +251,8 @@ test('a repeated failure between steps offers to repeat a read only if it was ed
   await p.exits(1, 'run', 'r.lua');
   assert.deepEqual(next(await p.exits(1, 'resume')), ['cancel RUN', 'resume RUN']);
   p.recipe(listUsers('echo a; echo b'));
-  assert.equal(next(await p.exits(1, 'resume'))[0], 'resume RUN --from list');
-  await p.exits(0, 'resume', '--from', 'list');
+  assert.equal(next(await p.exits(1, 'resume'))[0], 'resume RUN --rerun list');
+  await p.exits(0, 'resume', '--rerun', 'list');
 });
 
 const MIGRATION = "step('migrate', function() effect 'migrated' end) step('check', verify)";

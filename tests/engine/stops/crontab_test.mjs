@@ -49,16 +49,16 @@ test('a night that was given up names the payment that --fresh repeats', async (
 });
 
 test("the manual's backup step does not block the next night after its source has changed", async (t) => {
-  const [backup] = /^step\('back up', \{.*/m.exec(read('docs/cron-and-ci.md'));
+  const [backup] = /^step\('back up', \{[^]*?^end\)/m.exec(read('docs/cron-and-ci.md'));
   const entry = NIGHTLY.replace(' --cancel-on-failure', '');
-  for (const [step, code] of [[backup, 0], [backup.replace("on_replay = 'reuse',", ''), 11]]) {
+  for (const [step, code] of [[backup, 0], [backup.replace("on_replay = 'reuse'", ''), 11]]) {
     const project = site(t);
-    project.write('nightly.lua', `local fs = require 'fs'; recipe { params = { day = param.string {} } }\n${step}\n${UPLOAD}`);
+    project.write('nightly.lua', `local process = require 'process'; local p = recipe { params = { day = param.string {} } }\n${step}\n${UPLOAD}`);
     project.write('data.db', 'monday');
     await tick(project, entry, 'monday', 1);
     project.write('data.db', 'tuesday');
     await tick(project, entry, 'tuesday', code);
-    assert.equal(project.read('backup.db'), code === 0 ? 'tuesday' : 'monday');
+    assert.deepEqual([project.read('backup-monday.db'), project.read('backup-tuesday.db')], ['monday', code === 0 ? 'tuesday' : '']);
   }
 });
 

@@ -35,7 +35,7 @@ for (const [name, read] of Object.entries(READS)) {
   test(`without a header, a terminal asks about the correction of a file that ${name} has read`, async (t) => {
     const project = await correctedCheckout(t, read);
     const terminal = new TerminalRun(project, ['resume']);
-    await terminal.answer(/app\.conf has changed/, 'f');
+    await terminal.answer(/app\.conf has changed/, 'e');
     await terminal.exits(0);
     assert.equal(project.read('live'), 'corrected');
   });

@@ -7,21 +7,20 @@ import { stopTable } from '../../docs/declared.mjs';
 import { sampled } from '../../support/share.mjs';
 import { waitUntil } from '../../support/wait.mjs';
 import { cases, StopProject } from './cases.mjs';
-import { commandLines } from './printed_commands.mjs';
+import { commandLines, withAnswers } from './printed_commands.mjs';
 
-/** The command of each key. The other keys leave the question, or open another one. */
+/** The command of each key. The other keys leave the question. */
 const COMMANDS = {
   u: /--reuse |--may-change \S+$/,
   p: /--repeat /,
   w: /--new /,
   e: /--rerun /,
-  f: /--from /,
   g: /--from /,
   c: /--accept-changes|--despite /,
   r: /resume \S+$/,
   y: /--repeat |--may-change /,
 };
-const OTHER_KEYS = ['x', 'n', 's'];
+const OTHER_KEYS = ['x', 'n'];
 /** These stops ask nothing. */
 const WITHOUT_KEYS = ['changed_commit', 'missing_edit', 'missing_file', 'mistyped_limit', 'other_clone', 'other_commit', 'other_container',
   'read_of_store', 'stopped_run', 'unsaved_work'];
@@ -42,11 +41,14 @@ async function outcome(project, code) {
   };
 }
 
-async function press(project, args, key) {
+/** Answers `count` questions with the key. */
+async function press(project, args, key, count) {
   const terminal = await project.atTerminal(args);
-  terminal.type(key);
-  await waitUntil(() => terminal.process.hasEnded || questions(terminal.output) > 1, { describe: () => terminal.output });
-  assert.equal(questions(terminal.output), 1, terminal.output);
+  for (let asked = 1; asked <= count && !terminal.process.hasEnded; asked += 1) {
+    terminal.type(key);
+    await waitUntil(() => terminal.process.hasEnded || questions(terminal.output) > asked, { describe: () => terminal.output });
+  }
+  assert.ok(questions(terminal.output) <= count, terminal.output);
   return outcome(project, await terminal.exitCode());
 }
 
@@ -68,7 +70,9 @@ async function compareKeys(t, kind) {
   const keys = [...prompt.matchAll(/^ {2}[a-z]*\[(.)\]/gm)].map(([, key]) => key).filter((key) => !OTHER_KEYS.includes(key));
   assert.ok(keys.length > 0, output);
   // Only `status` prints the minor answers.
-  const lines = commandLines(report + (await project.runbook('status')).output).filter((line) => /^runbook (resume|undo) /.test(line));
+  const lines = commandLines(report + (await project.runbook('status')).output).flatMap(withAnswers).filter((line) => /^runbook (resume|undo) /.test(line));
+  // A plan has one question for each undecided step.
+  const count = commandLines(report)[0]?.match(/--ANSWER/g)?.length ?? 1;
   for (const key of keys) {
     const line = lines.find((candidate) => COMMANDS[key].test(candidate));
     assert.ok(line, `no command for ${key}:\n${output}`);
@@ -76,7 +80,7 @@ async function compareKeys(t, kind) {
     const expected = await follow(project, line);
     assert.equal(expected.code, 0, line);
     restoreStart();
-    assert.deepEqual(await press(project, args, key), expected, `${key} differs from ${line}`);
+    assert.deepEqual(await press(project, args, key, count), expected, `${key} differs from ${line}`);
   }
 }
 

@@ -65,7 +65,7 @@ const SITUATIONS = [
     rows: ['new_values'], atTerminal: true,
     args: 'run r.lua --restart -p token=first-token', typed: ['-P values.json', '-p region=eu', '--mocks', '--until last'], printed: /^resume/,
   },
-  { rows: ['after_session'], change: (project) => project.write('list', 'b'), args: 'resume', typed: [...SESSION, '--step'], printed: /^resume.*--reuse read/ },
+  { rows: ['after_session'], change: (project) => project.write('list', 'b'), args: 'resume', typed: [...SESSION, '--step'], printed: /^resume.*--ANSWER read/ },
   {
     rows: ['after_session'], change: (project) => project.exits(1, 'undo', '@last', '--yes'),
     args: 'undo @last --yes', typed: ['--include-failed'], printed: /^undo.*--repeat/,

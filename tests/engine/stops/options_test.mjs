@@ -87,7 +87,7 @@ async function printedBy(project, args) {
   const { code, output } = await project.runbook(...args);
   const commands = code === 0 ? [] : commandLines(output).flatMap((line) => {
     assert.match(line, /\brunbook /, output);
-    return runbookCommands(line);
+    return runbookCommands(line.replace('r.lua --ANSWER', 'r.lua --restart').replaceAll('--ANSWER', '--rerun'));
   });
   for (const words of commands) {
     await assertParses(words);

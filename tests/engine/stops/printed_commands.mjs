@@ -14,6 +14,11 @@ export function commandLines(output) {
   return lines.map((line) => line.startsWith('"') ? JSON.parse(line) : line);
 }
 
+/** Returns the commands that a plan allows if all its undecided steps get the same answer. Any other command stays as it is. */
+export function withAnswers(line) {
+  return line.includes('--ANSWER') ? ['--rerun', '--reuse'].map((flag) => line.replaceAll('--ANSWER', flag)) : [line];
+}
+
 /** Returns the arguments of each runbook command in a shell line. The line must be valid, and may run only runbook and git. */
 export function runbookCommands(line) {
   const script = `runbook() { printf '%s\\0' "$@"; echo; }\ngit() { :; }\n${line}`;

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
+import { applying, keeping } from '../../support/advice.mjs';
 import { StopProject } from './cases.mjs';
 
 const change = (name, script) => `step('${name}', function() process.sh { '${script}', idempotent = true } end)`;
@@ -18,14 +19,13 @@ async function failed(t, steps, version) {
   return project;
 }
 
-test('the run stops before the old image is deployed, and both printed resumes continue it', async (t) => {
-  for (const [flag, expected] of [['--from image', '2\n'], ['--reuse image', '1\n']]) {
+test('the run stops before the old image is deployed, and both answers continue it', async (t) => {
+  for (const [answer, expected] of [[applying, '2\n'], [keeping, '1\n']]) {
     const project = await failed(t, [BUILD, IMAGE, DEPLOY], '2');
     assert.match(await project.exits(11, 'resume', '--rerun', 'build'), /artifact has changed since it was read while "image" ran/);
     const output = await project.exits(11, 'resume');
     assert.equal(project.exists('live'), false);
-    const [, command] = output.match(new RegExp(`runbook (resume \\S+ ${flag}.*)`));
-    await project.exits(0, ...command.split(' '));
+    await project.exits(0, ...answer(output).split(' ').slice(1));
     assert.equal(project.read('live'), expected);
   }
 });
@@ -50,7 +50,7 @@ for (const [version, code] of [['2', 11], ['1', 0]]) {
     await project.exits(0, 'run', 'r.lua');
     project.env.VERSION = version;
     const output = await project.exits(code, 'resume', '@last', '--rerun', 'build');
-    if (code !== 0) await project.exits(0, ...output.match(/runbook (resume \S+ --(from|rerun) image.*)/)[1].split(' '));
+    if (code !== 0) await project.exits(0, ...applying(output).split(' ').slice(1));
     assert.equal(project.read('image'), `${version}\n`);
   });
 }

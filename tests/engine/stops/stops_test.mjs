@@ -5,6 +5,7 @@ import { describe, test } from 'node:test';
 import { stopTable } from '../../docs/declared.mjs';
 import { sampled } from '../../support/share.mjs';
 import { cases, StopProject } from './cases.mjs';
+import { withAnswers } from './printed_commands.mjs';
 
 const RUN_ID = /\b[0-9a-z]{4}-[a-z]+-[a-z]+\b/;
 const FINAL_STATES = { cancel: 'cancelled', undo: 'undone' };
@@ -15,11 +16,11 @@ const MODES = {
   pipe: (project, args) => project.runbook(...args),
 };
 
-/** Returns the complete commands after `Next:`, without the program's name and the --yes of --from. */
+/** Returns the complete commands after `Next:`, with a plan's answers, and without the program's name and the --yes of --from. */
 function printedAnswers(output) {
   const advice = output.slice(output.lastIndexOf('Next:'));
   const commands = advice.match(/(?<=runbook )(resume|mark|cancel|undo) [^#\n]*/g) ?? [];
-  return commands.map((command) => command.trim().replace(/(--from .*) --yes$/, '$1')).filter((command) => !/PATTERN|STEP/.test(command));
+  return commands.flatMap(withAnswers).map((command) => command.trim().replace(/(--from .*) --yes$/, '$1')).filter((command) => !/PATTERN|STEP/.test(command));
 }
 
 async function stop(project, args, row, mode) {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { StopProject } from './cases.mjs';
-import { commandLines, runbookCommands, valuesOf } from './printed_commands.mjs';
+import { commandLines, runbookCommands, valuesOf, withAnswers } from './printed_commands.mjs';
 
 const release = (name, channel = 'stable') => `local CHANNEL = '${channel}'
 step('${name}', function() effect(p.tag .. '-' .. CHANNEL) end)
@@ -20,7 +20,7 @@ test('every answer of a dry run is a dry run', async (t) => {
   const project = await failedRelease(t, 'tag');
   const { run } = await project.json('status');
   const output = await project.exits(12, 'resume', '-p', 'tag=v2', '--dry-run');
-  const commands = commandLines(output).flatMap(runbookCommands).filter(([name]) => name !== 'show');
+  const commands = commandLines(output).flatMap(withAnswers).flatMap(runbookCommands);
   assert.ok(commands.length >= 3, output);
   for (const words of commands) {
     assert.ok(words.includes('--dry-run'), output);
@@ -75,7 +75,7 @@ test('the answer to an edited value keeps --until', async (t) => {
   project.recipe(release('tag', 'beta'));
   const output = await project.exits(11, 'resume', '--until', 'verify');
   assert.match(output, /CHANNEL has changed/);
-  const words = commandLines(output).flatMap(runbookCommands).find((command) => command.includes('--from'));
+  const [words] = commandLines(output).flatMap(withAnswers).flatMap(runbookCommands);
   assert.deepEqual(valuesOf(words, '--until'), ['verify'], output);
   await project.exits(0, ...words);
   assert.ok(!project.lines('effects').includes('deploy'));
@@ -87,7 +87,7 @@ test('a step name that resembles a command is not printed as one', async (t) => 
   const project = await failedRelease(t, 'release: git tag and push');
   const output = await project.exits(12, 'resume', '-p', 'tag=v2');
   assert.match(output, /Finished with the old value: "release: git tag and push"/);
-  assert.match(commandLines(output)[0], /^runbook show /);
+  assert.match(commandLines(output)[0], /^runbook resume .* --ANSWER 'release: git tag and push'$/);
 });
 
 for (const hint of ['End it: runbook cancel @last', 'Do not resume this run. End it: runbook cancel @last']) {

@@ -69,7 +69,7 @@ export default {
       await project.commit();
       return args;
     },
-    answers: [/--(from|rerun) version/, /--reuse version/],
+    answers: [/--rerun version/, /--reuse version/],
   },
   newer_run: {
     async prepare(project, isHarmful) {

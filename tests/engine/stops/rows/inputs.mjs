@@ -22,18 +22,18 @@ function failWithToken(project, call) {
 export default {
   changed_input: {
     prepare: (project, isHarmful) => failAndCorrect(project, isHarmful ? 'a\nc\n' : 'a\nb\n'),
-    answers: [/--(from|rerun) read/, /--reuse read/],
+    answers: [/--rerun read/, /--reuse read/],
   },
   changed_command_input: {
     async prepare(project, isHarmful) {
       project.write('list', 'a\n');
       await project.commit('list');
-      const args = await project.fails(`step('read', function() return process.sh { 'cat list', reads = true }.text end)
+      const args = await project.fails(`step('copy', function() process.sh { 'cat list >>effects', idempotent = true } end)
         step('pay', function() verify() effect 'paid' end)`);
       project.write('list', isHarmful ? 'b\n' : 'a\n');
       return args;
     },
-    answers: [/--(from|rerun) read/, /--reuse read/],
+    answers: [/--rerun copy/, /--reuse copy/],
   },
   edited_value: {
     async prepare(project, isHarmful) {
@@ -44,7 +44,7 @@ export default {
       project.recipe(isHarmful ? steps('us', 'a') : steps('eu', 'b'));
       return args;
     },
-    answers: [/--(from|rerun) create/, /--reuse create/],
+    answers: [/--rerun create/, /--reuse create/],
   },
   changed_secret: {
     async prepare(project, isHarmful) {
@@ -52,7 +52,7 @@ export default {
       if (isHarmful) project.env.TOKEN = 'second-token';
       return args;
     },
-    answers: [/^resume RUN --may-change token$/m],
+    answers: [/--may-change token --rerun store/, /--may-change token --reuse store/],
   },
   stored_secret: {
     async prepare(project, isHarmful) {
@@ -61,7 +61,7 @@ export default {
       project.env.TOKEN = 'second-token';
       return args;
     },
-    answers: [/--(from|rerun) store/, /^resume RUN --may-change token$/m],
+    answers: [/--may-change token --rerun store/, /--may-change token --reuse store/],
   },
   removed_item: {
     async prepare(project, isHarmful) {

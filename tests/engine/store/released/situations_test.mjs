@@ -108,7 +108,7 @@ test("a step that has finished under on_replay = 'repeat' is outdated by a corre
   const project = await restore(t, 'repeat_waiver');
   await commit(project, 'echo right >app.conf');
   await stops(project, 11, /RB1227.*app\.conf/, 'resume', '--accept-changes');
-  await project.follow(0, '--from copy --yes');
+  await project.follow(0, '--rerun copy');
   await assertEnd(project, 'ok', ['check', 'right']);
 });
 
@@ -168,7 +168,7 @@ test('a new clone gets the edits that a CI job has saved', async (t) => {
   await assertEnd(project, 'ok', ['shop:2']);
 });
 
-for (const [answer, repeated] of [['configure', ['configure new-token']], [/--may-change token$/, []]]) {
+for (const [answer, repeated] of [['--rerun configure', ['configure new-token']], ['--reuse configure', []]]) {
   test(`a changed secret stops a run that has not recorded its uses, and the step is ${repeated.length ? 'repeated' : 'kept'}`, async (t) => {
     const project = await restore(t, 'unrecorded_secret');
     project.env.TOKEN = 'new-token';

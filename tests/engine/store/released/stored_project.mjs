@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { Project } from '../../../support/project.mjs';
 import { STATE_KEY, startPostgres } from '../../../support/postgres.mjs';
 import { waitUntil } from '../../../support/wait.mjs';
+import { withAnswers } from '../../stops/printed_commands.mjs';
 
 const UNSHARE = ['unshare', ...(process.getuid() === 0 ? [] : ['--map-root-user']), '--mount', '--uts'];
 const ENTER = `hostname example
@@ -63,9 +64,9 @@ export class StoredProject extends Project {
     return stdout;
   }
 
-  /** Runs the first command that the last output suggests and that matches `pattern`, with `flags` added. */
+  /** Runs the first command that the last output suggests and that matches `pattern`, with `flags` added. A plan suggests each answer. */
   follow(expected, pattern, ...flags) {
-    const command = this.output.match(/(?<=^ +|: )runbook .*/gm)?.find((line) => line.match(pattern));
+    const command = this.output.match(/(?<=^ +|: )runbook .*/gm)?.flatMap(withAnswers).find((line) => line.match(pattern));
     assert.ok(command, `no suggestion matches ${pattern}:\n${this.output}`);
     return this.exits(expected, ...command.match(/'[^']*'|\S+/g).slice(1).map((word) => word.replaceAll("'", '')), ...flags);
   }
