@@ -247,27 +247,32 @@ test('the bitte demo passes its five gates and its failure without a warning', a
   await demo.exits(0);
 });
 
-test('the answers to a correction and the button fit in 900 pixels, and a selection finishes the run', async (t) => {
-  const later = ['back up', 'migrate', 'warm up', 'announce'].map((name) => `step('${name}', function() process.sh 'echo >>work' end)`);
+const verdict = (page, step, name) => page.getByRole('radiogroup', { name: step }).getByRole('radio', { name });
+
+test("a plan's form keeps its button visible and marks a missing answer, and the answers finish the run", async (t) => {
+  const later = ['back up', 'migrate', 'warm up', 'announce'];
   const project = await corrected(t, `step('render', function() fs.write('out', fs.read 'conf') end)
-    ${later.join('\n')} step('install', function() change 'cp out live' end)`);
+    ${later.map((name) => `step('${name}', function() process.sh 'echo >>work' end)`).join('\n')}
+    step('install', function() change 'cp out live' end)`);
   await project.exits(11, 'resume');
   const page = await open(t, await serve(project), `?run=${(await status(project)).run}`, { viewport: { width: 1280, height: 900 } });
-  await press(page, 'Reuse…');
-  await see(page, '--reuse render', 'dialog .equivalent');
-  const select = page.getByRole('radio', { name: /^Select/ });
-  for (const target of [select, page.getByRole('button', { name: 'Resume', exact: true })]) {
-    const { y, height } = await target.boundingBox();
-    assert.ok(y > 0 && y + height < 900, `${target} is at ${y}`);
-  }
-  assert.equal(await page.locator('dialog .badge', { hasText: 'decide' }).count(), 1);
-  await select.check();
-  for (const name of [/^render/, /^install/]) await page.getByRole('checkbox', { name }).check();
-  await see(page, '--rerun render --rerun install', 'dialog .equivalent');
+  await press(page, 'Decide…');
+  await see(page, 'conf has changed', 'dialog');
+  const { y, height } = await page.getByRole('button', { name: 'Resume', exact: true }).boundingBox();
+  assert.equal(await page.getByRole('radiogroup').count(), 6);
+  assert.equal(await page.getByRole('radio', { checked: true }).count(), 0);
+
+  await verdict(page, 'render', /^Rerun/).check();
+  for (const step of later) await verdict(page, step, /^Reuse/).check();
+  await press(page, 'Resume');
+  await page.getByRole('radiogroup', { name: 'install' }).getByText('Choose Rerun or Reuse.').waitFor();
   await assertAccessible(page);
+  await verdict(page, 'install', /^Rerun/).check();
+  await see(page, /--rerun render --reuse 'back up' .* --rerun install/, 'dialog .equivalent');
   await press(page, 'Resume');
   await see(page, 'Succeeded in');
   assert.deepEqual([project.read('live'), project.read('work')], ['new', '\n'.repeat(4)]);
+  assert.ok(y > 0 && y + height < 900, `the button was at ${y}`);
 });
 
 test("a recipe's form keeps its values and marks when the unfinished run ends", async (t) => {
@@ -342,7 +347,8 @@ for (const stop of STOPS) {
       await press(page, 'Resume…');
     }
     await page.getByRole('radio', { name: stop.option }).check();
-    await see(page, stop.option, 'dialog .equivalent');
+    if (stop.verdict) await page.locator(`[type=radio][value="${stop.verdict}"]`).check();
+    await see(page, stop.verdict ?? stop.option, 'dialog .equivalent');
     await assertAccessible(page);
     await press(page, 'Resume');
     await see(page, 'Succeeded in');

@@ -23,7 +23,8 @@ for (const stop of STOPS) {
     assert.match((await server.submit({ ...fields, choice: stop.option })).error, /RB3802/);
     assert.deepEqual(project.lines('ledger'), ['one']);
 
-    const chosen = await server.submit({ ...fields, choice: choiceWith(html, stop.option) });
+    const verdict = stop.verdict && { [/name="(verdict\.\d+)"/.exec(html)[1]]: stop.verdict };
+    const chosen = await server.submit({ ...fields, choice: choiceWith(html, stop.option), ...verdict });
     assert.equal(chosen.status, 200, chosen.body);
     await server.shows(run, /Succeeded/);
     assert.deepEqual(await outcome(project), await printedOutcome(t, stop));

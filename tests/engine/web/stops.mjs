@@ -18,11 +18,11 @@ const switchBranch = async (project) => {
   await commit(project);
 };
 
-/** `isRecorded`: a session starts and stops. Otherwise the resume is rejected, and the form matches `shown`. */
+/** `isRecorded`: a session starts and stops. Otherwise the resume is rejected, and the form matches `shown`. `verdict` replaces the placeholder. */
 export const STOPS = [
   { name: 'a renamed step is kept', change: rename, isRecorded: true, option: '--same', ledger: ['one'] },
   { name: 'a renamed step is new', change: rename, isRecorded: true, option: '--removed', ledger: ['one', 'one'] },
-  { name: 'a changed parameter is applied', change: changeVariable, shown: /RB0108[^]*on the command line[^]*--restart/, option: '--from', ledger: ['one', 'two'] },
+  { name: 'a changed parameter is applied', change: changeVariable, shown: /RB0108[^]*on the command line[^]*--restart/, option: '--ANSWER', verdict: '--rerun', ledger: ['one', 'two'] },
   { name: 'a changed parameter is kept', change: changeVariable, shown: /RB0108[^]*on the command line[^]*--restart/, option: '--keep', ledger: ['one'] },
   { name: 'another commit is accepted', prepare: commit, change: switchBranch, shown: /RB1235/, option: '--accept-changes', ledger: ['one'] },
 ];
@@ -48,7 +48,7 @@ export async function printedOutcome(t, stop) {
   const project = await projectBefore(t, stop);
   project.install('runbook', `exec '${runbook}' "$@"`);
   const line = commandLines(await project.exits(12, 'resume')).find((one) => one.includes(stop.option));
-  const { code, output } = await project.start('sh', '-c', line).ended;
+  const { code, output } = await project.start('sh', '-c', line.replace('--ANSWER', stop.verdict)).ended;
   assert.equal(code, 0, output);
   assert.deepEqual(project.lines('ledger'), stop.ledger);
   return outcome(project);
