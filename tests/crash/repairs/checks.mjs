@@ -255,6 +255,9 @@ export function* checkCommand(known, reply, hasChanged, before, after) {
   if (reply.states.some((state) => state === 'cancelled' || state === 'undone') || isEnding && reply.code === 0) {
     yield* checkRemainder(known, reply, reply.newRun ? { ...before, open: [] } : after);
   }
+  if (reply.newRun && known.run && !known.hasEnded && move.text === 'run' && before.acts.some(({ id }) => !known.foreign.includes(id))) {
+    yield ['replaces a run that has made a call', `${known.run} was ${known.state}`];
+  }
   if (reply.newRun) {
     Object.assign(known, {
       run: reply.newRun,

@@ -7,10 +7,17 @@ export class Findings {
   #tried = [0, 0, 0, 0];
   #changing = [0, 0, 0, 0];
   #faults = new Map();
+  #corrections = {};
 
   count({ moves }, hasChanged) {
     this.#tried[moves.length] += 1;
     if (hasChanged) this.#changing[moves.length] += 1;
+  }
+
+  countCorrection(counts) {
+    for (const [name, count] of Object.entries({ corrections: 1, ...counts })) {
+      this.#corrections[name] = (this.#corrections[name] ?? 0) + count;
+    }
   }
 
   /** The moves after `sequenceLength` belong to the ending. */
@@ -27,7 +34,8 @@ export class Findings {
 
   get counts() {
     const list = (numbers) => `${numbers.reduce((sum, number) => sum + number)} (by length: ${numbers.slice(1).join(', ')})`;
-    return `sequences: ${list(this.#tried)}; ending with a change: ${list(this.#changing)}`;
+    const corrections = Object.entries(this.#corrections).map(([name, count]) => `; ${name}: ${count}`).join('');
+    return `sequences: ${list(this.#tried)}; ending with a change: ${list(this.#changing)}${corrections}`;
   }
 
   /** The shortest sequences of each kind of fault. */

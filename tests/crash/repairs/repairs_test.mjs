@@ -4,8 +4,11 @@ import { availableParallelism } from 'node:os';
 import { test } from 'node:test';
 
 import { startPostgres } from '../../support/postgres.mjs';
-import { Random } from '../../support/random.mjs';
+import { Random, seed } from '../../support/random.mjs';
 import { sampled } from '../../support/share.mjs';
+import { journalKiller } from '../journal_killer.mjs';
+import { CORRECTION_SHAPES, DECLARATIONS } from './correction_recipes.mjs';
+import { CorrectionTrial } from './correction_trial.mjs';
 import { EditTrial, sequencesOfEdits } from './edit_trial.mjs';
 import { Explorer } from './explorer.mjs';
 import { Findings } from './findings.mjs';
@@ -19,22 +22,27 @@ import { LocalStore, SharedStore } from './stores.mjs';
 import { Trial } from './trial.mjs';
 
 const SEQUENTIAL = SHAPE_NAMES.filter((name) => name !== 'concurrent');
+const SAMPLE = { shapes: SEQUENTIAL, widths: [2, 1, 1] };
 const BOTH = { commands: Ledger, payments: Payments };
 
-/** Each selection has its worlds and shapes. One with `widths` is a sample: see plans.mjs. `edits` is the number for each scenario. */
+/**
+ * Each selection has its worlds and shapes. One with `widths` is a sample: see plans.mjs. `edits` is the number for each scenario.
+ * `corrections` is the number of recipes for each shape and declaration, and `kills` the number for each recipe.
+ */
 const SELECTIONS = {
-  whole: () => ({ worlds: BOTH, shapes: SEQUENTIAL, edits: Infinity }),
-  sample: () => ({ worlds: BOTH, shapes: SEQUENTIAL, widths: [2, 1, 1], edits: 2 }),
+  whole: () => ({ worlds: BOTH, shapes: SEQUENTIAL, edits: Infinity, corrections: 20, kills: Infinity }),
+  sample: () => ({ ...SAMPLE, worlds: BOTH, edits: 2, corrections: 2, kills: 3 }),
+  corrections: () => ({ worlds: {}, corrections: 20, kills: 3 }),
   postgres: () => ({ ...SELECTIONS.sample(), isShared: true }),
   concurrent: () => ({ worlds: BOTH, shapes: ['concurrent'], widths: [8, 2, 1] }),
-  signer: () => ({ ...SELECTIONS.sample(), edits: 0, worlds: { payments: SignedPayments } }),
-  deployment: () => ({ ...SELECTIONS.sample(), edits: 0, worlds: { payments: Deployments } }),
-  safe: async () => ({ ...SELECTIONS.sample(), edits: 0, worlds: { proposals: (await import('./proposals.mjs')).Proposals } }),
+  signer: () => ({ ...SAMPLE, worlds: { payments: SignedPayments } }),
+  deployment: () => ({ ...SAMPLE, worlds: { payments: Deployments } }),
+  safe: async () => ({ ...SAMPLE, worlds: { proposals: (await import('./proposals.mjs')).Proposals } }),
 };
 
 const name = process.argv[2] ?? 'sample';
 assert.ok(name in SELECTIONS, `the argument must be one of: ${Object.keys(SELECTIONS).join(', ')}`);
-const { worlds, shapes, widths, isShared, edits = 0 } = await SELECTIONS[name]();
+const { worlds, shapes, widths, isShared, edits = 0, corrections = 0, kills } = await SELECTIONS[name]();
 const { REPAIRS_SEQUENCE, REPAIRS_ONLY = '' } = process.env;
 
 /** Returns the moves of those lines that belong to a scenario. */
@@ -81,16 +89,34 @@ async function exploreEdits(scenario, store, world, findings) {
   }
 }
 
+const correctionScenarios = Array.from({ length: corrections }).flatMap((_, index) => CORRECTION_SHAPES.flatMap((shape) => {
+  return DECLARATIONS.map((declaration) => {
+    const title = `corrections/${shape}/${declaration}/${index + 1}`;
+    return { name: title, shape, declaration, random: new Random(widths ? 'sample' : seed, title) };
+  });
+})).filter((scenario) => new RegExp(REPAIRS_ONLY).test(scenario.name) && (REPAIRS_SEQUENCE?.includes(`${scenario.name}:`) ?? true));
+
+async function exploreCorrection(scenario, store, world, findings, runKilled) {
+  const trial = new CorrectionTrial(scenario, store, world, (moves, kind, detail) => findings.add({ scenario, moves }, kind, detail));
+  await trial.explore(runKilled, kills);
+  findings.countCorrection(trial.counts);
+}
+
 // Payments spend most of their time waiting, so they start first, and several scenarios share a core.
 const concurrency = Number(process.env.REPAIRS_JOBS ?? 6 * availableParallelism());
 
 test(`no sequence of repair commands repeats or hides an effect: ${name}`, { concurrency }, async (t) => {
-  const selected = [...editScenarios, ...scenarios];
+  const selected = [...correctionScenarios, ...editScenarios, ...scenarios];
   assert.ok(selected.length > 0, 'no scenario is selected');
   const findings = new Findings();
+  const runKilled = correctionScenarios.length > 0 && await journalKiller(t);
   const server = isShared && await startPostgres(t, { settings: { max_connections: 10 * concurrency + 20 } });
   await Promise.all([...(widths ? selected : sampled(selected))].reverse().map((scenario) => t.test(scenario.name, async (own) => {
     const store = await (isShared ? SharedStore : LocalStore).create(own, server);
+    if (scenario.declaration) {
+      await exploreCorrection(scenario, store, new Ledger(own), findings, runKilled);
+      return;
+    }
     if (scenario.container) {
       await exploreEdits(scenario, store, new scenario.World(own), findings);
       return;

@@ -6,7 +6,7 @@ const AFTER_ANSWER = /(?:then repeat this command[.:]|first mark the call not-do
 const TEMPLATE = /runbook resume .*--same NEW=OLD.*/g;
 const RUN_ID = '[0-9a-f]{4}-[a-z]+-[a-z]+';
 const ARGUMENT = String.raw`(?:'[^'\n]*'|[\w@./=-]*[\w@/=-])`;
-const FLAG = String.raw`--(?:yes|force|fresh|restart|continue|include-failed|all|dry-run|allow-unknown-step|accept-\w+|retry-failed)\b|--[a-z-]+ ${ARGUMENT}`;
+const FLAG = String.raw`--(?:yes|force|fresh|restart|continue|include-failed|all|dry-run|allow-unknown-step|accept-\w+|retry-failed)\b|--[a-z-]+ ${ARGUMENT}|--ANSWER(?: ${ARGUMENT})?`;
 const PRINTED = new RegExp([
   String.raw`runbook (?:mark ${RUN_ID} ${ARGUMENT} [a-z-]+`,
   String.raw`(?:skip|answer) ${RUN_ID} ${ARGUMENT}(?: \w+=[\w.]+)*`,
@@ -31,6 +31,12 @@ export function names(text, path, orBelow = true) {
   return new RegExp(`(?<![\\w/-])${path}(?![\\w${orBelow ? '' : '/'}-])`).test(text);
 }
 
+/** Fills in a command's placeholders. `repeats(step)` says whether a step runs again. For `runbook run`, it decides about the whole run. */
+export function fillAnswers(line, repeats) {
+  if (line.startsWith('runbook run ')) return line.replace('--ANSWER', () => (repeats() ? '--restart --yes' : '--continue --retry-failed'));
+  return line.replace(new RegExp(`--ANSWER (${ARGUMENT})`, 'g'), (_, step) => `${repeats(step) ? '--rerun' : '--reuse'} ${step}`);
+}
+
 export class Reply {
   constructor(move, { code, signal, stderr, output }) {
     Object.assign(this, { move, code, signal, stderr, output });
@@ -39,6 +45,7 @@ export class Reply {
     this.hasSession = progress.length > 0;
     /** The state in which each session has left its run. */
     this.states = lines('end').map((line) => line.split(' ')[0]);
+    this.resumes = lines('resume').length;
     this.isCancelling = lines('ending').length > 0;
     this.finishedSteps = lines('ok').map((line) => line.split(' ')[0]);
     this.reachedSteps = ['running', 'ok', 'keep', 'skipped'].flatMap(lines).flatMap((line) => line.split(/,? /));
@@ -76,6 +83,11 @@ export class Reply {
     return [...list.matchAll(/"([^"]+)"/g)].map(([, path]) => path);
   }
 
+  /** The command has repeated steps after a correction, without a question. */
+  get hasFollowedPlan() {
+    return this.stderr.includes(', so this resume repeats ');
+  }
+
   get needsYes() {
     return this.isRefusal && /needs (a )?confirmation/.test(this.output);
   }
@@ -103,7 +115,17 @@ export class Reply {
   }
 
   /** The command lines in the output, except templates, those in progress lines, which a later line may supersede, and those that follow an answer. */
+  get #commandLines() {
+    return this.output.replace(PROGRESS, '').replace(MORE_CHOICES, '').replace(AFTER_ANSWER, '').replace(TEMPLATE, '').match(PRINTED) ?? [];
+  }
+
+  /** The first command with an `--ANSWER` placeholder. */
+  get template() {
+    return this.#commandLines.find((line) => line.includes('--ANSWER'));
+  }
+
+  /** The commands that can be typed. One with placeholders counts twice: it keeps everything, or it repeats everything. */
   get printed() {
-    return [...new Set(this.output.replace(PROGRESS, '').replace(MORE_CHOICES, '').replace(AFTER_ANSWER, '').replace(TEMPLATE, '').match(PRINTED))];
+    return [...new Set(this.#commandLines.flatMap((line) => [false, true].map((repeats) => fillAnswers(line, () => repeats))))];
   }
 }

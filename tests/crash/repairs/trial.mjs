@@ -22,11 +22,12 @@ export class Commands {
   }
 
   kill() {
-    this.#running.child.kill('SIGKILL');
+    this.#running.child?.kill('SIGKILL');
   }
 
-  async run(move) {
-    this.#running = this.store.project.start(runbook, ...move.argv);
+  /** `launch(argv)` replaces the plain start of the program, and returns its end. */
+  async run(move, launch) {
+    this.#running = launch ? { ended: launch(move.argv) } : this.store.project.start(runbook, ...move.argv);
     const timer = setTimeout(() => this.kill(), COMMAND_SECONDS * 1000);
     const reply = new Reply(move, await this.#running.ended.finally(() => clearTimeout(timer)));
     if (reply.signal) await this.store.waitForReaper();
