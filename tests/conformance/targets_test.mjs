@@ -142,6 +142,7 @@ test('at a terminal, resume, undo and cancel ask until a changed variable is con
   }
   const terminal = new TerminalRun(project, ['resume']);
   await terminal.answer(/PGDATABASE/, 'y');
+  await terminal.answer(/"export" is outdated/, 'u');
   await terminal.exits(0); // the declined cancel has changed nothing
   assert.deepEqual(project.lines('ledger'), ['staging', 'production', 'production']);
 });
