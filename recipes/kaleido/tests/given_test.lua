@@ -179,13 +179,13 @@ test('what is corrected after a failure is read again', function()
   test.equal(seen['qdata_5/constellation/tm.conf'], 'url = "http://172.13.0.10:9000/"\n')
 end)
 
---- Replaces more.yaml, and resumes. The resume must ask, and gets the printed answer with --reuse.
+--- Replaces more.yaml, and resumes. The resume must ask, and every undecided step is kept.
 local function resume_with(run, manifests)
   fs.write(run.folder .. '/project/more.yaml', manifests)
   run = run:resume()
   test.equal({ run.exit, run.error.message:match '^%S+ has changed' }, { 11, 'project/more.yaml has changed' })
   local steps = {}
-  for _, name in run.error.hint:gsub('\n', ' '):gsub('$', ' '):gmatch "%-%-reuse ('?)([^']-)%1 " do
+  for _, name in run.error.hint:gsub('\n', ' '):gsub('$', ' '):gmatch "%-%-ANSWER ('?)([^']-)%1 " do
     table.insert(steps, name)
   end
   return run:resume { reuse = steps }

@@ -11,7 +11,7 @@ const FILES = {
 const SUBCHART = 'ln -s ../../common chart/charts/common';
 const EDIT = 'echo >>common/templates/c.yaml';
 
-/** `changed` is the input that the stop names. Without it, the resume must finish. */
+/** `changed` is the input for which the resume repeats the diff. Without it, the diff must be kept. */
 const CASES = {
   'an edit of a linked subchart': { links: SUBCHART, change: EDIT, changed: 'common' },
   'a new file in a linked subchart': { links: SUBCHART, change: 'touch common/templates/d.yaml', changed: 'common' },
@@ -35,7 +35,7 @@ const CASES = {
 };
 
 for (const [name, { links = ':', isAliased, change, changed }] of Object.entries(CASES)) {
-  test(`${name} ${changed ? 'stops' : 'does not stop'} a resume`, async (t) => {
+  test(`${name} ${changed ? 'repeats' : 'does not repeat'} a diff`, async (t) => {
     const outside = new InputProject(t, '');
     const values = isAliased ? outside.path('alias/values.yaml') : 'values.yaml';
     const project = new InputProject(t, `step('diff', function()
@@ -46,7 +46,8 @@ for (const [name, { links = ':', isAliased, change, changed }] of Object.entries
     await project.sh(`ln -s "$PWD" '${outside.path('alias')}'; ${links}`);
     await project.failAndCorrect({});
     await project.sh(change);
-    const output = await project.exits(changed ? 11 : 0, 'resume');
+    const output = await project.exits(0, 'resume');
     assert.equal(/(\S+) has changed since "diff"/.exec(output)?.[1], changed, output);
+    assert.equal(/running +diff/.test(output), changed !== undefined, output);
   });
 }

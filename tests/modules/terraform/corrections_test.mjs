@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { COMMIT } from '../../engine/files/inputs/checkout.mjs';
+import { applying } from '../../support/advice.mjs';
 import { RecipeProject } from '../../support/recipe_project.mjs';
 
 const FILES = {
@@ -40,7 +41,7 @@ for (const [file, words] of [['infra/main.tf', 'new old old'], ['infra/terraform
     await project.run(1);
     await correct(project, file);
     assert.match(await project.exits(11, 'runbook resume'), new RegExp(`${file} has changed`));
-    await project.follow(0, '--rerun apply');
+    await project.exits(0, applying(project.output));
     assert.equal(deployed(project), words);
   });
 }
@@ -57,7 +58,7 @@ test('a correction at the gate leads to a new plan', async (t) => {
   await project.run(10);
   await correct(project, 'infra/main.tf');
   await project.exits(11, 'runbook resume');
-  assert.match(await project.follow(10), /new old old/);
+  assert.match(await project.exits(10, applying(project.output)), /new old old/);
   await project.exits(0, 'runbook approve @last && runbook resume');
   assert.equal(deployed(project), 'new old old');
 });
@@ -67,8 +68,9 @@ test('a correction after a saved plan was applied needs a new approval', async (
   await project.run(10);
   await project.exits(1, 'runbook approve @last && runbook resume');
   await correct(project, 'infra/main.tf');
-  await project.exits(11, 'runbook resume');
-  await project.follow(10, '--from plan');
+  assert.match(await project.exits(11, 'runbook resume'), /"apply" applies the plan of "plan", and needs the same answer/);
+  assert.match(await project.exits(10, applying(project.output)), /new old old/);
+  assert.equal(deployed(project), 'old old old');
   await project.exits(0, 'runbook approve @last && runbook resume');
   assert.equal(deployed(project), 'new old old');
 });
@@ -100,9 +102,8 @@ async function correctPartialApply(t, steps) {
 
 test('a corrected file finishes a partial apply of a saved plan', async (t) => {
   const project = await correctPartialApply(t, UNAPPROVED_PLAN);
-  await project.exits(11, 'runbook resume');
-  assert.doesNotMatch(project.output, /--reuse/);
-  await project.follow(0, '--rerun plan');
+  assert.match(await project.exits(11, 'runbook resume'), /"apply" is partly done, and continues from the current files even with --reuse/);
+  await project.exits(0, applying(project.output));
   assert.deepEqual(project.lines('ledger'), ['made']);
 });
 

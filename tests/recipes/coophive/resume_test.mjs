@@ -4,6 +4,7 @@ import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
+import { applying } from '../../support/advice.mjs';
 import { Random, seed } from '../../support/random.mjs';
 import { killCount } from '../../support/share.mjs';
 import { waitUntil } from '../../support/wait.mjs';
@@ -30,8 +31,8 @@ test('resumes in the checkout', async (t) => {
     await machine.ends([...machine.recipe('install').split(' '), '--until', 'build coophive']);
     appendFileSync(join(checkout, 'go.mod'), '// corrected\n');
     const question = await machine.ends('runbook resume', 11);
-    assert.match(question, /go\.mod has changed[^]*--from 'build coophive' --yes/);
-    await machine.ends(['runbook', 'resume', '--from', 'build coophive', '--yes']);
+    assert.match(question, /go\.mod has changed[^]*--ANSWER 'build coophive'/);
+    await machine.ends(['sh', '-c', applying(question)]);
   });
 
   await t.test('boot continues after DOCKER_HOST and a contract are corrected', async () => {

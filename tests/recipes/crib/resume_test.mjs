@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { test } from 'node:test';
 
+import { applying } from '../../support/advice.mjs';
 import { runbook, top } from '../../support/paths.mjs';
 import { waitUntil } from '../../support/wait.mjs';
 import { killPoints } from '../upgrade.mjs';
@@ -18,6 +19,12 @@ const CONTRACTS = command('01_deploy_contracts', {
 const JOBS = command('02_deploy_jobspecs', { consensus_timeout: '1s' });
 const DELETE = command('04_delete_ocr3_jobs');
 const inProject = (work) => Project.with({}, work);
+
+/** Runs the plan that a stop has printed, with --rerun for each undecided step. */
+async function applyCorrection(project, stop, expected) {
+  const { code, output } = await project.start('sh', '-c', applying(stop.output).replace('runbook', `'${runbook}'`)).ended;
+  assert.equal(code, expected, stop.output + output);
+}
 
 /** Kills the run at the event `killAt`, and resumes it without input unless it has already ended. */
 async function runAndKill(project, args, killAt = Infinity) {
@@ -60,8 +67,7 @@ test('a configuration that is corrected after setConfig stops the resume, and th
   project.write('ocr_config.json', correct.replace('"DeltaGraceMillis": 400', '"DeltaGraceMillis": 40'));
   await project.run(0, ...CONTRACTS, '--until', 'set the OCR3 configuration');
   project.write('ocr_config.json', correct);
-  assert.match((await project.run(11, 'resume')).output, /--from 'compare the OCR3 configuration'/);
-  await project.run(0, 'resume', '--from', 'compare the OCR3 configuration', '--yes');
+  await applyCorrection(project, await project.run(11, 'resume'), 0);
   assert.match((await project.run(0, ...CONTRACTS)).output, /nothing to do/);
   assert.equal(await project.transactionCount(), 9, '2 contracts, 3 configurations and 4 payments');
 }));
@@ -76,8 +82,9 @@ test('a configuration that is corrected during a pending setConfig is sent after
   await project.rpc('evm_mine');
   await project.rpc('evm_setAutomine', true);
   project.write('ocr_config.json', readFileSync(join(project.cwd, 'ocr_config.json'), 'utf8').replace(': 400,', ': 40,'));
-  assert.match((await project.run(11, 'resume')).output, /ocr_config\.json has changed/);
-  await project.run(11, 'resume', '--from', 'compare the OCR3 configuration', '--yes'); // the first transaction was mined
+  const stop = await project.run(11, 'resume');
+  assert.match(stop.output, /ocr_config\.json has changed/);
+  await applyCorrection(project, stop, 11); // the first transaction was mined
   await project.run(0, 'resume', '--new', 'set the OCR3 configuration');
   assert.match((await project.run(0, ...CONTRACTS)).output, /nothing to do/);
   assert.equal(await project.transactionCount(), 9, '2 contracts, 3 configurations and 4 payments');
@@ -88,8 +95,7 @@ test('a corrected template stops the resume, and the answer that repeats the ste
   await project.run(0, ...CONTRACTS);
   await project.withoutNode(2, () => project.run(1, ...JOBS, '-p', 'templates=own'));
   project.write('own/oracle.toml', readFileSync(join(project.cwd, 'own/oracle.toml'), 'utf8').replace('"Keystone"', '"Mine"'));
-  const [, step] = /--from '(.*)' --yes/.exec((await project.run(11, 'resume')).output);
-  await project.run(0, 'resume', '--from', step, '--yes');
+  await applyCorrection(project, await project.run(11, 'resume'), 0);
   for (const index of [1, 2, 3, 4]) {
     const { jobs } = await project.nodeState(index);
     assert.deepEqual(jobs.map((job) => JSON.stringify(job).includes('Mine')), [true], `node ${index}`);

@@ -5,6 +5,7 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
+import { applying } from '../../support/advice.mjs';
 import { top } from '../../support/paths.mjs';
 import { sampledTest } from '../../support/share.mjs';
 import { waitUntil } from '../../support/wait.mjs';
@@ -28,7 +29,7 @@ function running(machine) {
   return found;
 }
 
-const resumeFrom = (machine, step) => machine.ends(machine.start(['runbook', 'resume', '--from', step, '--yes']));
+const applyCorrection = (machine, question) => machine.ends(machine.start(['sh', '-c', applying(question)]));
 
 sampledTest('thirty-three services: one is killed, one is never healthy, the engine is killed', async (t) => {
   const { settings } = await startDependencies(t);
@@ -62,9 +63,7 @@ sampledTest('thirty-three services: one is killed, one is never healthy, the eng
   writeFileSync(local, '');
   const question = await machine.ends(machine.start('runbook resume'), 11);
   assert.match(question, /RB1227 +teranode\/regtest2\/local\.env has changed[^;\n]*\n/);
-  // A read counts for every command that is running, so the answer names the loop if its items have overlapped.
-  const [, step] = /--from '(start blockchain(?:\/regtest2)?)' --yes/.exec(question) ?? assert.fail(question);
-  assert.doesNotMatch(await resumeFrom(machine, step), /add plain =/);
+  assert.doesNotMatch(await applyCorrection(machine, question), /add plain =/);
   const after = running(machine);
   const names = [1, 2, 3].flatMap((number) => flags.map((flag) => `regtest${number} ${flag}`));
   assert.deepEqual(Object.keys(after).sort(), names.sort());
@@ -143,8 +142,7 @@ sampledTest('a resume asks about a corrected local.env and teranode.yaml, and it
 
   writeFileSync(local, '');
   writeFileSync(overrides, 'settings: { logLevel: DEBUG }\n');
-  assert.match(await machine.ends(machine.start('runbook resume -p patience=5m'), 11), /--from 'check dependencies' --yes/);
-  await resumeFrom(machine, 'check dependencies');
+  await applyCorrection(machine, await machine.ends(machine.start('runbook resume -p patience=5m'), 11));
   const [pid] = running(machine)['regtest blockchain'];
   assert.match(readFileSync(`/proc/${pid}/environ`, 'utf8'), /logLevel=DEBUG/);
 });

@@ -321,13 +321,13 @@ function Project:resume(run, params, exit)
   return keep(self, run:resume(options_of(self, all)), exit)
 end
 
---- Resumes a run after an edit of `file`. It must ask, and gets the printed answer with --reuse.
+--- Resumes a run after an edit of `file`. It must ask, and every undecided step is kept.
 function Project:resume_after_edit(run, file, exit)
   local problem = self:resume(run, {}, 11).error
   assert(problem.message:find(file .. ' has changed', 1, true), problem.message)
   local options = options_of(self, run.options.params)
   options.reuse = {}
-  for _, name in problem.hint:gsub('\n', ' '):gsub('$', ' '):gmatch "%-%-reuse ('?)([^']-)%1 " do
+  for _, name in problem.hint:gsub('\n', ' '):gsub('$', ' '):gmatch "%-%-ANSWER ('?)([^']-)%1 " do
     table.insert(options.reuse, name)
   end
   return keep(self, run:resume(options), exit)
