@@ -62,8 +62,9 @@ class SequentialSteps {
 
   void clear() { first_under_.clear(); }
 
-  const StepState* find(const StepState& step) const {
-    for (std::string_view path = step.path; !path.empty();) {
+  /// Considers only the added steps below `scope`, which must be the step's path or one above it.
+  const StepState* find(const StepState& step, std::string_view scope = {}) const {
+    for (std::string_view path = step.path; path != scope;) {
       path = parent_path(path);
       const auto first = first_under_.find(path);
       if (first != first_under_.end() && !is_under(step.path, first->second->path) &&
@@ -157,6 +158,7 @@ class StepCoverage {
       add_earlier_steps(covered);
       add_enclosing_steps(covered);
       if (earlier_.size() == known) {
+        ask_about_tagged_work(covered);
         return covered;
       }
     }
@@ -215,15 +217,20 @@ class StepCoverage {
     if (changes.empty() || work_.changes().size() == 1) {
       return "is outdated";
     }
-    InputChange first = *changes.front();
+    // An edit of a tracked file is more likely to be the correction than changed data is.
+    const auto tracked = std::ranges::find_if(
+        changes, [this](const InputChange* one) { return !is_untracked(*one); });
+    InputChange first = tracked == changes.end() ? *changes.front() : **tracked;
     first.steps = {&step};
-    return fmt::format("is outdated: {}{}", first.text(),
-                       changes.size() == 1 ? "" : fmt::format(", and {} more", changes.size() - 1));
+    return (first.cause == InputChange::Cause::commit ? one_line(first.file)
+                                                      : "is outdated: " + first.text()) +
+           (changes.size() == 1 ? "" : fmt::format(", and {} more", changes.size() - 1));
   }
 
   /// The steps that may run again, as of a position in the recipe.
   struct Reach {
     SequentialSteps outputs;  ///< those with a side effect or a result
+    SequentialSteps causes;   ///< the outdated ones among those
     SequentialSteps all;
     std::set<std::string_view> paths{};
     std::map<std::string_view, std::size_t> positions{};  ///< among the covered steps
@@ -250,16 +257,19 @@ class StepCoverage {
       return "is inside " + quoted_step(state_, parent);
     }
     // An approver may have relied on the output of a check.
-    if (const StepState* source = (is_gate ? reach.all : reach.outputs).find(step)) {
-      return "follows " + quoted_step(state_, source->path);
-    }
+    const StepState* cause = reach.causes.find(step);
+    const StepState* source =
+        cause != nullptr ? cause : (is_gate ? reach.all : reach.outputs).find(step);
     const auto earlier = earlier_.find(&step);
-    return earlier == earlier_.end() ? "" : earlier->second;
+    if (cause == nullptr && earlier != earlier_.end()) {
+      return earlier->second;
+    }
+    return source == nullptr ? "" : "follows " + quoted_step(state_, source->path);
   }
 
   CoveredSteps cover_in_order() const {
     CoveredSteps covered;
-    Reach reach{SequentialSteps(state_), SequentialSteps(state_)};
+    Reach reach{SequentialSteps(state_), SequentialSteps(state_), SequentialSteps(state_)};
     for (const StepState* step : order_) {
       CoveredStep one{.step = step,
                       .is_outdated = outdated_.contains(step),
@@ -267,7 +277,7 @@ class StepCoverage {
       if (!one.is_outdated && one.evidence.empty()) {
         continue;
       }
-      decide(one, repeated_parent(reach, *step));
+      decide(one, reach);
       take_verdict_of_saved_plan(one, covered, reach);
       if (one.verdict != PlanVerdict::reuse) {
         const bool has_output = passes_change_on(*step);
@@ -275,6 +285,9 @@ class StepCoverage {
         reach.paths.insert(step->path);
         if (has_output) {
           reach.outputs.add(*step);
+        }
+        if (has_output && one.is_outdated) {
+          reach.causes.add(*step);
         }
         if (step->kind != Kind::gate) {
           reach.all.add(*step);
@@ -299,7 +312,15 @@ class StepCoverage {
     return false;
   }
 
-  void decide(CoveredStep& one, std::string_view repeated_parent) const {
+  /// Returns whether on_change = 'reuse' shields the step from the reruns before it. The option of
+  /// a step or loop does not shield its nested steps from each other, or from its own rerun.
+  static bool is_shielded(const Reach& reach, const StepState& step,
+                          const InheritedOption& option) {
+    return option.value == "reuse" && option.path.size() > repeated_parent(reach, step).size() &&
+           reach.outputs.find(step, option.path) == nullptr;
+  }
+
+  void decide(CoveredStep& one, const Reach& reach) const {
     const StepState& step = *one.step;
     const Changes changes = changes_of(step);
     const bool has_only_live_data =
@@ -310,15 +331,14 @@ class StepCoverage {
     });
     const bool can_reuse = step.kind != Kind::gate && step.kind != Kind::manual &&
                            (is_unchanged || (!changes.empty() && is_merely_listed));
-    // A rerun of the step that sets the option includes the steps that inherit it.
     const InheritedOption option = inherited_option(state_, step.path, &ChangeOptions::on_change);
-    const bool is_kept = option.value == "reuse" && option.path.size() > repeated_parent.size();
+    const bool is_kept = is_shielded(reach, step, option);
     if ((has_only_live_data && one.evidence.empty()) || (is_kept && can_reuse)) {
       one.verdict = PlanVerdict::reuse;
       return;
     }
     const bool is_reused = option.value == "reuse" && step.kind != Kind::gate;
-    one.is_implied = !one.is_outdated && !repeated_parent.empty() && !is_reused &&
+    one.is_implied = !one.is_outdated && !repeated_parent(reach, step).empty() && !is_reused &&
                      repetition_.own_obstacles(step).empty();
     const RerunObstacles obstacles =
         one.is_implied ? RerunObstacles() : repetition_.obstacles(step);
@@ -327,8 +347,18 @@ class StepCoverage {
       return;
     }
     one.evidence = is_unchanged ? one.evidence : outdated_text(step, changes);
-    one.evidence += obstacles.risk.empty() ? "" : "; " + obstacles.risk;
     one.evidence += is_kept ? "; on_change = 'reuse' does not cover a change that it has used" : "";
+    describe(one, changes, obstacles, !is_reused, can_reuse);
+  }
+
+  /// Completes the evidence of an undecided step, and lists the options that would decide it.
+  void describe(CoveredStep& one, const Changes& changes, const RerunObstacles& obstacles,
+                bool can_rerun, bool can_reuse) const {
+    const StepState& step = *one.step;
+    one.evidence += obstacles.risk.empty() ? "" : "; " + obstacles.risk;
+    if (!state_.open_calls_of(step.path).empty()) {
+      one.evidence += "; its interrupted call may have taken effect, which --reuse checks later";
+    }
     if (const auto reader = rereading_.find(step.path); reader != rereading_.end()) {
       one.evidence +=
           fmt::format("; {} is partly done, and continues from the current files even with --reuse",
@@ -336,7 +366,7 @@ class StepCoverage {
     }
     one.tags = obstacles.tags;
     const auto is_live = [this](const InputChange* change) { return is_untracked(*change); };
-    std::vector<std::string> options{is_reused ? "" : obstacles.options,
+    std::vector<std::string> options{can_rerun ? obstacles.options : "",
                                      can_reuse ? "on_change = 'reuse'" : "",
                                      !changes.empty() && std::ranges::all_of(changes, is_live)
                                          ? "on_replay = 'reuse' if the file is live data"
@@ -384,49 +414,81 @@ class StepCoverage {
     return {};
   }
 
-  /// Adds the side effects that precede one which may run again. If a later side effect has undone
-  /// them, as a start undoes a stop, the repetition needs them again.
-  void add_earlier_steps(const CoveredSteps& covered) {
-    std::set<const StepState*> open;
-    for (const CoveredStep& one : covered) {
-      if (one.verdict != PlanVerdict::reuse && one.has_dependents) {
-        open.insert(one.step);
-      }
-    }
+  bool has_acted(const StepState& step) const {
+    return (has_result(step.state) || has_finished_call(state_, step)) &&
+           has_kept_work(state_, step) && repetition_.has_effect(step);
+  }
+
+  /// Adds the side effects that precede one which may run again. It or a later one may have undone
+  /// them, as a start undoes a stop. If the recipe lets the last side effect run again, the earlier
+  /// ones are added only if they need no question either.
+  void add_preparations(const std::map<const StepState*, PlanVerdict>& open) {
     SequentialSteps effects(state_);
     SequentialSteps prepared(state_);
+    SequentialSteps last(state_);
+    for (auto position = order_.rbegin(); position != order_.rend(); ++position) {
+      const StepState& step = **position;
+      if (!has_acted(step)) {
+        continue;
+      }
+      if (prepared.find(step) != nullptr ||
+          (last.find(step) != nullptr && repetition_.obstacles(step).empty())) {
+        earlier_.try_emplace(&step, "precedes the outdated work, which may need it again");
+      }
+      if (const auto own = open.find(&step); own != open.end()) {
+        const bool is_last = own->second == PlanVerdict::rerun && effects.find(step) == nullptr;
+        (is_last ? last : prepared).add(step);
+      }
+      effects.add(step);
+    }
+  }
+
+  /// Writes are not traced, so any earlier side effect may have built an untracked input.
+  void add_builders(const std::map<const StepState*, PlanVerdict>& open) {
     SequentialSteps readers(state_);
     for (auto position = order_.rbegin(); position != order_.rend(); ++position) {
       const StepState& step = **position;
-      const bool acts = (has_result(step.state) || has_finished_call(state_, step)) &&
-                        has_kept_work(state_, step) && repetition_.has_effect(step);
-      const StepState* later = acts ? prepared.find(step) : nullptr;
-      const StepState* reader = acts ? readers.find(step) : nullptr;
+      const StepState* reader = has_acted(step) ? readers.find(step) : nullptr;
       if (reader != nullptr && step.started > reader->finished) {
         readers.clear();  // this step has run again, and has changed the file
       } else if (reader != nullptr) {
         earlier_.try_emplace(&step, "may have built " + one_line(built_input(*reader)));
       }
-      if (later != nullptr) {
-        earlier_.try_emplace(&step,
-                             "may be needed again before " + quoted_step(state_, later->path));
-      }
-      if (open.contains(&step) && acts && effects.find(step) != nullptr) {
-        prepared.add(step);
-      }
       if (open.contains(&step) && !built_input(step).empty()) {
         readers.add(step);
       }
-      if (acts) {
-        effects.add(step);
+    }
+  }
+
+  void add_earlier_steps(const CoveredSteps& covered) {
+    std::map<const StepState*, PlanVerdict> open;
+    for (const CoveredStep& one : covered) {
+      if (one.verdict != PlanVerdict::reuse && one.has_dependents) {
+        open[one.step] = one.verdict;
       }
     }
+    add_builders(open);
+    add_preparations(open);
     // Otherwise the repeated steps would label the corrected content with the old commit.
     for (const auto& [path, key, warning] : records::kReplayWarning.all(state_)) {
       const StepState* step = state_.find_step(path);
       if (!open.empty() && step != nullptr && warning.kind == kOutdatedCommit &&
           !warning.text.empty()) {
         earlier_.try_emplace(step, "names an earlier commit");
+      }
+    }
+  }
+
+  /// An operator who keeps a tag of the old commit must be able to keep that release as a whole.
+  void ask_about_tagged_work(CoveredSteps& covered) const {
+    const auto tag = std::ranges::find_if(
+        covered, [](const CoveredStep& one) { return one.is_outdated && !one.tags.empty(); });
+    for (CoveredStep& one : covered) {
+      if (tag != covered.end() && one.verdict == PlanVerdict::rerun && !one.is_implied &&
+          has_acted(*one.step)) {
+        one.verdict = PlanVerdict::undecided;
+        one.evidence = fmt::format("belongs to the release of {}, and needs the same answer",
+                                   quoted_step(state_, tag->step->path));
       }
     }
   }
@@ -474,12 +536,21 @@ std::string pattern_of(const RunState& state, std::string_view path) {
 struct LoopVerdicts {
   std::set<PlanVerdict> verdicts{};
   std::set<std::string> undecided{};  ///< patterns
-  bool has_other_work = false;        ///< that the plan does not cover
+  std::size_t undecided_steps = 0;
+  bool has_other_work = false;  ///< that the plan does not cover
   bool has_partial_work = false;
+  std::set<const StepState*> items{}, outdated_items{};  ///< with covered steps
+
+  /// If only some items are outdated, an operator may want to repeat only those.
+  bool separates_outdated_items() const {
+    return !undecided.empty() && !outdated_items.empty() && outdated_items.size() < items.size();
+  }
 
   /// Returns nothing if the items need flags of their own.
   std::optional<PlanVerdict> common() const {
-    if (has_other_work || undecided.size() > 1 ||
+    // A backup and a deployment in each item need different answers, if the command has room.
+    constexpr std::size_t kMostFlags = 8;
+    if (has_other_work || (undecided.size() > 1 && undecided_steps <= kMostFlags) ||
         (verdicts.contains(PlanVerdict::reuse) && verdicts.size() > 1)) {
       return std::nullopt;
     }
@@ -507,10 +578,9 @@ class EntryList {
       const auto found = by_step.find(&step);
       for (const StepState* item = item_around(state, &step); item != nullptr;
            item = item_around(state, enclosing_step(state, *item))) {
-        const std::string_view path = parent_path(item->path);
-        LoopVerdicts& loop = loops_[path];
+        LoopVerdicts& loop = loops_[parent_path(item->path)];
         if (found != by_step.end()) {
-          add_verdict(loop, path, *found->second);
+          add_verdict(loop, *item, *found->second);
         } else if (has_kept_work(state, step)) {
           loop.has_other_work = loop.has_other_work || !coverage.is_wrapper(step);
         } else if (step.state != State::pending && !only_waits(step.kind)) {
@@ -535,16 +605,22 @@ class EntryList {
   }
 
  private:
-  void add_verdict(LoopVerdicts& loop, std::string_view path, const CoveredStep& one) const {
+  void add_verdict(LoopVerdicts& loop, const StepState& item, const CoveredStep& one) const {
     if (one.verdict == PlanVerdict::reuse && !one.is_outdated) {  // it has no flag
       const InheritedOption option =
           inherited_option(state_, one.step->path, &ChangeOptions::on_change);
-      loop.has_other_work = loop.has_other_work || option.path.size() <= path.size();
+      loop.has_other_work =
+          loop.has_other_work || option.path.size() <= parent_path(item.path).size();
       return;
     }
     loop.verdicts.insert(one.verdict);
+    loop.items.insert(&item);
+    if (one.is_outdated) {
+      loop.outdated_items.insert(&item);
+    }
     if (one.verdict == PlanVerdict::undecided) {
       loop.undecided.insert(pattern_of(state_, one.step->path));
+      ++loop.undecided_steps;
     }
   }
 
@@ -553,7 +629,9 @@ class EntryList {
     std::pair<std::string_view, PlanVerdict> flag(one.step->path, one.verdict);
     for (const StepState* item = item_around(state_, one.step); item != nullptr;
          item = item_around(state_, enclosing_step(state_, *item))) {
-      if (const auto verdict = loops_.at(parent_path(item->path)).common()) {
+      const LoopVerdicts& loop = loops_.at(parent_path(item->path));
+      if (const auto verdict = loop.common();
+          verdict && !(loop.separates_outdated_items() && loop.outdated_items.contains(item))) {
         flag = {parent_path(item->path), *verdict};
       }
     }
@@ -574,7 +652,7 @@ class EntryList {
       entry.steps.emplace_back(name);
     }
     if (entry.evidence.empty() && one.verdict == PlanVerdict::undecided) {
-      entry.evidence = one.evidence;
+      entry.evidence = one.evidence + covered_steps_text(name);
       entry.prevention = one.prevention;
     }
     entry.is_outdated = entry.is_outdated || one.is_outdated;
@@ -586,14 +664,21 @@ class EntryList {
     has_following_gate_ = has_following_gate_ || (one.step->kind == Kind::gate && !one.is_outdated);
   }
 
-  std::string title_of(const std::vector<std::string>& steps) const {
-    constexpr std::size_t kNamedSteps = 3;
-    std::vector<std::string> names;
-    for (std::size_t i = 0; i < std::min(steps.size(), kNamedSteps); ++i) {
-      names.push_back(quoted_step(state_, steps[i]));
+  std::string covered_steps_text(std::string_view name) const {
+    const auto loop = loops_.find(name);
+    if (loop == loops_.end() || loop->second.undecided.size() < 2) {
+      return {};
     }
-    if (steps.size() <= kNamedSteps) {
-      return fmt::format("{}", fmt::join(names, ", "));
+    return one_line(fmt::format(R"(; its answer covers "{}", unless they have on_change)",
+                                fmt::join(loop->second.undecided, R"(", ")")),
+                    400);
+  }
+
+  std::string title_of(const std::vector<std::string>& steps) const {
+    if (steps.size() == 1) {
+      const auto loop = loops_.find(steps.front());
+      const bool is_rest = loop != loops_.end() && loop->second.separates_outdated_items();
+      return quoted_step(state_, steps.front()) + (is_rest ? " (its other items)" : "");
     }
     return fmt::format("{} ({} items)", quoted_step(state_, pattern_of(state_, steps.front())),
                        steps.size());

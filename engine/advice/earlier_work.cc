@@ -212,7 +212,7 @@ void add_steps_for_changed_files(RankedAnswers& steps, const RunState& state,
   const OutdatedSteps work(state);
   const InputChange& change = work.changes().front();
   RankedAnswer answer = plan_answer(continuing(state, run), std::move(plan));
-  answer.condition = change.text() + ": ";
+  answer.condition = "because " + change.text() + ": ";
   steps.insert(change.is_allowed ? steps.end() : steps.begin(), answer);
 }
 

@@ -72,7 +72,7 @@ std::string option_advice(const CorrectionEntry& entry) {
   return entry.verdict != CorrectionEntry::Verdict::undecided ||
                  entry.prevention.find("on_change") == std::string::npos
              ? ""
-             : "Use 'rerun' only if running the step twice is harmless, as for a build but not for "
+             : "Set 'rerun' only if running the step twice is harmless, as for a build but not for "
                "a backup.";
 }
 
@@ -80,15 +80,21 @@ std::vector<std::string> plan_lines(const CorrectionPlan& plan, std::size_t most
   std::vector<std::string> lines;
   std::string advice;
   std::size_t count = 0;
-  for (const CorrectionEntry& entry : plan) {
-    if (entry.verdict == CorrectionEntry::Verdict::undecided && ++count <= most) {
-      const std::vector<std::string> own = entry_lines(entry);
-      lines.insert(lines.end(), own.begin(), own.end());
-      advice = advice.empty() ? option_advice(entry) : advice;
+  for (const bool is_outdated : {true, false}) {
+    for (const CorrectionEntry& entry : plan) {
+      if (entry.is_outdated == is_outdated &&
+          entry.verdict == CorrectionEntry::Verdict::undecided && ++count <= most) {
+        const std::vector<std::string> own = entry_lines(entry);
+        lines.insert(lines.end(), own.begin(), own.end());
+        advice = advice.empty() ? option_advice(entry) : advice;
+      }
     }
   }
   if (count > most) {
     lines.push_back(fmt::format("The command below has {} more.", count - most));
+  }
+  if (const std::string decided = decided_text(plan); count > 0 && !decided.empty()) {
+    lines.push_back(fmt::format("The command also {}.", decided));
   }
   if (!advice.empty()) {
     lines.push_back(advice);

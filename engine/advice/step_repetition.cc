@@ -82,8 +82,9 @@ RerunObstacles StepRepetition::missing_options(const StepState& step, bool repea
     if (!order_) {
       order_.emplace(state_);
     }
-    if (order_->later_effect(step) != nullptr) {
-      return {"its result is from before a side effect", "on_change = 'rerun'"};
+    // The step's own side effect may have followed the read.
+    if ((may_rerun && has_effect(step)) || order_->later_effect(step) != nullptr) {
+      return {"its result may be from before a side effect", "on_change = 'rerun'"};
     }
   }
   return has_effect(step) && !may_rerun ? RerunObstacles{"", "on_change = 'rerun'"}
@@ -95,7 +96,7 @@ RerunObstacles StepRepetition::own_obstacles(const StepState& step) const {
     return {};
   }
   if (const auto tags = tags_.find(step.path); tags != tags_.end()) {
-    return {.risk = "it has created a tag", .tags = tags->second};
+    return {.risk = "a rerun cannot create its tag again", .tags = tags->second};
   }
   std::string risk = permanent_risk(step);
   return risk.empty() ? missing_options(step, true) : RerunObstacles{.risk = std::move(risk)};
@@ -109,7 +110,8 @@ RerunObstacles StepRepetition::obstacles(const StepState& step) const {
     if (!has_result(outer->state) || missing_options(*outer, false).empty()) {
       continue;
     }
-    const std::string name = '"' + one_line(shown_step(state_, outer->path)) + '"';
+    const std::string name =
+        '"' + one_line(shown_step(state_, path_of_options(outer->path, outer->kind))) + '"';
     if (found.empty() || !found.options.empty()) {
       found.options +=
           fmt::format("{}on_change = 'rerun' on {}", found.options.empty() ? "" : ", with ", name);

@@ -9,6 +9,7 @@
 
 #include "engine/base/error.h"
 #include "engine/journal/records/kinds.h"
+#include "engine/journal/stops/open_conflicts.h"
 
 namespace runbook {
 namespace {
@@ -86,9 +87,7 @@ bool outlasts_session(const RunState& state, const event::SessionEnded& ended) {
   const bool was_evicted = ended.state == RunPhase::interrupted && ended.exit == kExitAfterSigterm;
   const bool is_cancel_due = state.cancel && !state.session.options.contains("cancel") &&
                              !state.session.options.contains("undo");
-  const bool is_continued = ended.error.is_object() && ended.error.contains("detail") &&
-                            ended.error.at("detail").contains(kFollowsPlan);
-  return was_evicted || is_cancel_due || is_continued ||
+  return was_evicted || is_cancel_due || follows_plan(ended) ||
          (ended.state == RunPhase::waiting && has_unused_answer(state));
 }
 

@@ -18,9 +18,6 @@
 
 namespace runbook {
 
-/// In the detail of a session's error: its process continues with the plan for a correction.
-inline constexpr const char* kFollowsPlan = "follows_plan";
-
 /// The option of session.started that has the number of the job's submission.
 inline constexpr const char* kSubmission = "submission";
 

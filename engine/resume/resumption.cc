@@ -8,6 +8,8 @@
 #include <map>
 #include <utility>
 
+#include "engine/advice/correction_plan.h"
+#include "engine/advice/plan_answers.h"
 #include "engine/base/path.h"
 #include "engine/base/text/shown_text.h"
 #include "engine/journal/next_session.h"
@@ -166,12 +168,21 @@ Task<void> find_corrections_after_failure(CheckedRun& run, const RunReport& repo
                           report.error->code != Code::items_tolerated;
   if (has_failed && session.is_replaying() && !session.replayed.kept.empty() &&
       !has_begun_finally(session.state())) {
-    std::vector<OutdatedWork> findings;  // the report reads them from the journal
+    std::vector<OutdatedWork> findings;
     co_await run.edits.compare();
     try {
       find_changed_inputs(session, findings);
     } catch (const SessionStop& stop) {  // it must not hide the failure, and stops the next resume
       session.notice(stop.error.message);
+    }
+    if (!findings.empty()) {
+      run.edits.find_result_users();
+      const CorrectionPlan plan = correction_plan(session.state());
+      const auto reruns =
+          std::ranges::count(plan, CorrectionEntry::Verdict::rerun, &CorrectionEntry::verdict);
+      if (reruns > 0 && !next_question(plan)) {
+        resolve_outdated_work(session, std::move(findings));
+      }
     }
   }
 }

@@ -23,7 +23,8 @@ Task<void> look_before_acting(CheckedRun& run, RunReporter& reporter);
 Task<void> look_before_done(CheckedRun& run);
 
 /// If the recipe has failed while the session has only replayed it, records the corrections of
-/// finished work, so that the report offers to apply them. It does not stop the session.
+/// finished work, so that the report offers their plan. If the plan repeats steps and needs no
+/// answer, it throws SessionStop instead, because an old result may have caused the failure.
 Task<void> find_corrections_after_failure(CheckedRun& run, const RunReport& report);
 
 /// Names the kept results that contain a secret parameter whose value has changed.

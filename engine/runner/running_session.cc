@@ -9,6 +9,7 @@
 #include "engine/advice/correction_plan.h"
 #include "engine/journal/cancel_reasons.h"
 #include "engine/journal/shown_step.h"
+#include "engine/journal/stops/open_conflicts.h"
 #include "engine/journal/submission.h"
 #include "engine/lua/calls/file_recorder.h"
 #include "engine/lua/calls/store_reads.h"
@@ -176,8 +177,8 @@ Task<void> RunningSession::drive_recipe() {
   check_payment_findings(parts_.session);
   take_rollback_answers(parts_.session);
   co_await run_recipe();
-  co_await run_endings(parts_, run_->globals, result_.report);
   co_await find_corrections_after_failure(*run_, result_.report);
+  co_await run_endings(parts_, run_->globals, result_.report);
 }
 
 Task<void> RunningSession::run_recipe() {

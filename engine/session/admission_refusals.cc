@@ -103,11 +103,13 @@ Decision idle_rival_advice(const Rival& rival, const NewRunCommands& commands) {
     CommandLine choice = *commands.restart;
     std::ranges::replace(choice.options, CommandLine::Option{"--restart"},
                          CommandLine::Option{kAnswerPlaceholder});
-    advice.answers.insert(advice.answers.begin(),
-                          {fmt::format("replace {} with --continue --retry-failed to finish only "
-                                       "that run, or with --restart{} to do all steps again",
-                                       kAnswerPlaceholder, rival.repeats.empty() ? "" : " --yes"),
-                           {std::move(choice)}});
+    advice.answers.insert(
+        advice.answers.begin(),
+        {fmt::format(
+             "replace {} with --restart{} to do all steps again, or {} to finish only that run",
+             kAnswerPlaceholder, rival.repeats.empty() ? "" : " --yes",
+             rival.has_other_commit ? "use the resume below" : "with --continue --retry-failed"),
+         {std::move(choice)}});
   }
   if (rival.lock.empty()) {
     add_start_answer(advice, kStartAnother, commands);

@@ -18,6 +18,7 @@
 #include "engine/journal/replaced_calls.h"
 #include "engine/journal/shown_step.h"
 #include "engine/journal/signed_nonce.h"
+#include "engine/journal/stops/open_conflicts.h"
 #include "engine/journal/undo_order.h"
 #include "engine/view/answered_question.h"
 #include "engine/view/wording.h"
@@ -98,6 +99,9 @@ class Wording {
          fmt::format("{} run={}", state_.created.name, run_));
   }
   void show(const Event& event, const event::SessionEnded& ended) {
+    if (follows_plan(ended)) {
+      return;
+    }
     std::string text = fmt::format("{} exit={}", phase_name(ended.state), ended.exit);
     const bool for_good = ended.state == RunPhase::ok || ended.state == RunPhase::cancelled ||
                           ended.state == RunPhase::undone;

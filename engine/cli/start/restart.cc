@@ -214,7 +214,7 @@ class RecipeRestart {
     if (run.inputs && !run.inputs->url_secrets.empty()) {
       require_state_key(store_.shared(), "the secret part of a URL");
     }
-    parameters_ = run.inputs ? run.vault->to_references(run.inputs->values) : Json();
+    parameters_ = run.inputs ? run.vault->to_references(run.inputs->values) : Json::object();
     return temporary->find_run(run.id).value().lock;
   }
 

@@ -35,7 +35,7 @@ void add_edited_values(const RunState& state, const InputHistory& history,
   std::map<std::pair<bool, std::string>, InputHistory::Steps> users;
   for (const auto& entry : records::kEditedValues.all(state)) {
     const StepState* step = state.find_step(entry.scope);
-    if (step != nullptr && has_result(step->state) &&
+    if (step != nullptr && (has_result(step->state) || step->handled) &&
         entry.value.found > history.current_at(*step)) {
       for (const std::string& name : entry.value.names) {
         InputHistory::Steps& steps = users[{entry.value.is_allowed, name}];

@@ -19,6 +19,12 @@ inline constexpr std::size_t kShownConflicts = 5;
 /// In the run's directory: the details of the open conflicts, from conflict_details_json().
 inline constexpr const char* kConflictDetailsFile = "until_end/conflicts.json";
 
+/// In the detail of a session's error: its process continues with the plan for a correction.
+inline constexpr const char* kFollowsPlan = "follows_plan";
+inline bool follows_plan(const event::SessionEnded& ended) {
+  return ended.error.contains("detail") && ended.error.at("detail").contains(kFollowsPlan);
+}
+
 /// Returns the conflicts that the error of a stopped session lists; none for any other error.
 std::vector<ReplayConflict> conflicts_in_error(const Error& error);
 /// Returns the conflicts of the last session whose steps still need an answer.

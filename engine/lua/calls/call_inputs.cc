@@ -339,6 +339,24 @@ void end_setup_reads(lua_State* L, Session& session, const Json& result) {
   record_setup_reads(session.journal, session.vault, files, result);
 }
 
+void track_variables_of_scripts(Session& session, const Scope& scope, Call& call,
+                                const CommandReads& reads) {
+  for (const std::string& file : reads.files) {
+    if (!file.ends_with(".sh")) {
+      continue;
+    }
+    try {
+      const Json script{{"script", read_file(session.settings.root / file)},
+                        {"env", call.options().value("env", Json::object())}};
+      for (const std::string& name : expanded_variables(script)) {
+        ValueTracker::of(session).add_inherited_variable(scope, name);
+      }
+    } catch (const Error& error) {  // the command has deleted it
+      log_debug(error.message);
+    }
+  }
+}
+
 CommandReads counted_reads(const Scope& scope, Call& call, CommandReads reads) {
   if (exports_nothing(call)) {
     if (!call.flag("reads")) {  // a declared check for a clean checkout keeps its files

@@ -28,6 +28,9 @@ const StepState* observed_step(const Session& session, const Scope* scope, Call&
 /// Returns those reads. Of a module's Git command, only whether it has opened HEAD counts. A plain
 /// Git command that exports nothing has not used HEAD, and has files only if it declares `reads`.
 CommandReads counted_reads(const Scope& scope, Call& call, CommandReads reads);
+/// Records the inherited variables that the `.sh` files among a command's reads expand.
+void track_variables_of_scripts(Session& session, const Scope& scope, Call& call,
+                                const CommandReads& reads);
 
 /// Observes a module's call that has a side effect and may run a tool, or a command with `keep`.
 /// Returns null if its reads do not count.

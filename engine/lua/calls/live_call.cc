@@ -209,7 +209,9 @@ void LiveCall::end_observing_reads() {
   if (const StepState* step = reads_ ? observed_step(session_, scope_, *this) : nullptr) {
     auto& watch = host().of_session<ReadWatch>();
     watch.drain();
-    session_.inputs.add_reads(*step, counted_reads(*scope_, *this, std::move(*reads_)));
+    CommandReads reads = counted_reads(*scope_, *this, std::move(*reads_));
+    track_variables_of_scripts(session_, *scope_, *this, reads);
+    session_.inputs.add_reads(*step, std::move(reads));
     if (watch.store_reads() > earlier_store_reads_) {
       record_store_read(session_, host(), step->path);
     }

@@ -171,15 +171,14 @@ void add_suspended_waits(Card& card, const CardFacts& facts) {
   }
 }
 
-/// A prompt shows the entries of a plan one by one, so it omits them here.
-void add_findings(Card& card, const Decision& decision, bool has_plan = true) {
-  constexpr std::size_t kShownEntries = 6;
+/// `entries` limits those of a plan.
+void add_findings(Card& card, const Decision& decision, std::size_t entries) {
   for (const std::string& finding : decision.findings) {
     card.line(plain_text(finding));
   }
   for (const Answer& answer : decision.answers) {
     for (const std::string& line :
-         plan_lines(has_plan ? answer.plan : CorrectionPlan(), kShownEntries)) {
+         entries == 0 ? std::vector<std::string>() : plan_lines(answer.plan, entries)) {
       card.line(plain_text(line));
     }
   }
@@ -201,7 +200,13 @@ std::string correction_card(const CardFacts& facts, const std::vector<ReplayConf
   if (!conflicts.front().details.empty()) {
     card.line(conflicts.front().details);
   }
-  add_findings(card, decision);
+  // A long command needs the rest of the screen, and `status` has all entries.
+  const auto undecided =
+      decision.answers.empty()
+          ? 0
+          : std::ranges::count(decision.answers.front().plan, CorrectionEntry::Verdict::undecided,
+                               &CorrectionEntry::verdict);
+  add_findings(card, decision, undecided <= 5 ? 5 : 3);
   add_open_calls(card, facts, {});
   add_rollback_notes(card, facts);
   add_answers(card, facts, decision);
@@ -214,12 +219,14 @@ Decision decision_in_error(const Error& error) {
   return decision != nullptr ? *decision : Decision{.text = hint_sentence(error)};
 }
 
+/// A prompt asks about the entries of a plan one by one, so it omits them here.
 void add_rejection(Card& card, const Error& error, const Decision& decision, bool has_plan) {
   card.head(error.code, Color::wait, error.message);
   if (const std::string site = site_of(error.detail, nullptr); !site.empty()) {
     card.exact("at", site);
   }
-  add_findings(card, decision, has_plan);
+  constexpr std::size_t kShownEntries = 12;
+  add_findings(card, decision, has_plan ? kShownEntries : 0);
 }
 
 }  // namespace

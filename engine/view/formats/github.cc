@@ -7,6 +7,7 @@
 #include "engine/base/ci_job.h"
 #include "engine/base/error.h"
 #include "engine/journal/shown_step.h"
+#include "engine/journal/stops/open_conflicts.h"
 #include "engine/journal/stops/other_commit.h"
 #include "engine/view/errors/excerpt.h"
 #include "engine/view/errors/failure_card.h"
@@ -96,7 +97,7 @@ class GithubView final : public PlainView {
   }
 
   void annotate(const event::SessionEnded& ended, const RunState& state) {
-    if (ended.error.is_null()) {
+    if (ended.error.is_null() || follows_plan(ended)) {
       return;
     }
     const Error error = Error::from_json(ended.error);

@@ -236,19 +236,28 @@ class RunActionReader {
   }
 
   /// A form without any answer resumes, so that the session reads the recipe's present options.
-  void add_plan_answers(CorrectionPlan plan) {
+  void add_plan_answers(const CorrectionPlan& shown) {
     bool has_answer = false;
-    for (std::size_t i = 0; i < plan.size(); ++i) {
+    for (std::size_t i = 0; i < shown.size(); ++i) {
       has_answer = has_answer || form_.has(plan_field(i));
     }
-    while (const auto position = has_answer ? next_question(plan) : std::nullopt) {
+    if (!has_answer) {
+      return;
+    }
+    CorrectionPlan plan = shown;
+    while (const auto position = next_question(plan)) {
       const std::string flag = chosen_flag(*position);
-      if (flag.empty()) {
-        return;
+      const bool reuses = flag == "--reuse";
+      has_answer = has_answer && !flag.empty();
+      answer_question(plan, *position,
+                      reuses ? CorrectionEntry::Verdict::reuse : CorrectionEntry::Verdict::rerun);
+    }
+    for (std::size_t i = 0; i < shown.size(); ++i) {  // it may be one that needed no answer
+      if (shown[i].verdict == CorrectionEntry::Verdict::undecided &&
+          form_.text(plan_field(i)) == "--rerun") {
+        plan[i].steps = shown[i].steps;
+        plan[i].verdict = CorrectionEntry::Verdict::rerun;
       }
-      answer_question(
-          plan, *position,
-          flag == "--rerun" ? CorrectionEntry::Verdict::rerun : CorrectionEntry::Verdict::reuse);
     }
     for (const CommandLine::Option& option : plan_options(has_answer ? plan : CorrectionPlan())) {
       command().add_option(option.flag, option.step, run_.text.line(option.step));

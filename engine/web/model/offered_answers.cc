@@ -6,6 +6,7 @@
 
 #include "engine/advice/command_scanner.h"
 #include "engine/advice/invocation.h"
+#include "engine/advice/plan_answers.h"
 #include "engine/advice/repeating_commands.h"
 #include "engine/advice/suggested_commands.h"
 #include "engine/base/advice_text.h"
@@ -44,7 +45,9 @@ OfferedAnswer offered_answer(const Answer& answer, const std::string& run) {
     return {.meaning = answer.meaning};
   }
   const CommandLine command = confirmed(*answer.command, false);
-  return {answer.meaning, line_text(command), selectable_options(command, run)};
+  const bool has_questions = next_question(answer.plan).has_value();
+  return {has_questions ? "apply the change, and decide about each step" : answer.meaning,
+          line_text(command), selectable_options(command, run)};
 }
 
 }  // namespace
@@ -94,6 +97,10 @@ Json rejection_json(const Error& error, const std::string& run) {
   }
   std::vector<std::string> findings = decision->findings;
   findings.insert(findings.end(), decision->notes.begin(), decision->notes.end());
+  for (const Answer& answer : decision->answers) {
+    const std::vector<std::string> lines = plan_lines(answer.plan, answer.plan.size());
+    findings.insert(findings.end(), lines.begin(), lines.end());
+  }
   if (!decision->text.empty()) {
     findings.push_back(sentence_text(decision->text));
   }

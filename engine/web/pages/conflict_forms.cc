@@ -22,10 +22,11 @@ std::string conflict_answer_label(const Answer& answer) {
   return label;
 }
 
-Html verdict_choices(const std::string& name) {
+Html verdict_field(const Html& label, const Html& lines, std::size_t position) {
+  const std::string name = plan_field(position);
   return html(
-      R"(<label class="choice"><input type="radio" name="{}" value="--rerun"><span><b>Rerun</b> runs it again, with all its side effects.</span></label><label class="choice"><input type="radio" name="{}" value="--reuse"><span><b>Reuse</b> keeps its old work.</span></label><div class="problem"></div>)",
-      {name, name});
+      R"(<div class="field selection" role="radiogroup" aria-label="{}">{}<label class="choice"><input type="radio" name="{}" value="--rerun"><span><b>Rerun</b> runs it again, with all its side effects.</span></label><label class="choice"><input type="radio" name="{}" value="--reuse"><span><b>Reuse</b> keeps its old work.</span></label><div class="problem"></div></div>)",
+      {label, lines, name, name});
 }
 
 /// Returns a group of two choices for each undecided entry.
@@ -39,11 +40,10 @@ Html plan_fields(const RunView& run, const std::vector<ReplayConflict>& conflict
     }
     Html lines;
     for (const std::string& line : entry_lines(plan[i])) {
-      lines += html("<p>{}</p>", {run.text.block(line)});
+      lines += lines.empty() ? html("<p><b>{}</b></p>", {run.text.block(line)})
+                             : html(R"(<p class="muted">{}</p>)", {run.text.block(line)});
     }
-    fields += html(R"(<div class="field" role="radiogroup" aria-label="{}">{}{}</div>)",
-                   {run.text.line(plan[i].title), lines,
-                    plan[i].same_as ? "" : verdict_choices(plan_field(i))});
+    fields += plan[i].same_as ? lines : verdict_field(run.text.line(plan[i].title), lines, i);
     advice = advice.empty() ? option_advice(plan[i]) : advice;
   }
   return html("<fieldset><legend>Outdated work</legend>{}{}{}</fieldset>",
@@ -137,8 +137,8 @@ Html answer_fields(const Site& site, const RunView& run, const OfferedAnswers& o
                    {meaning, command.empty() ? "." : " (on the command line):", command});
     for (std::size_t i = 0; answer.options && i < answer.options->size(); ++i) {
       if (const auto& [flag, step] = (*answer.options)[i]; flag == kAnswerPlaceholder) {
-        fields += html(R"(<div class="field" role="radiogroup" aria-label="{}"><p>{}</p>{}</div>)",
-                       {run.text.line(step), run.text.line(step), verdict_choices(plan_field(i))});
+        const Html label = run.text.line(step);
+        fields += verdict_field(label, html("<p><b>{}</b></p>", {label}), i);
       }
     }
     if (answer.needs_names()) {

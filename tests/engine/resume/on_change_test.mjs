@@ -119,7 +119,57 @@ test('a non-idempotent call needs both printed options', async (t) => {
   project.assertEffects('v1', 'v2');
 });
 
+test('an outdated start repeats the stop before it', async (t) => {
+  const steps = (options) => `step('stop', ${options}function() act 'stop' end) step('start', ${options}build)`;
+  const project = await Checkout.corrected(t, steps(''));
+  assert.match(await project.exits(11, 'resume'), /--ANSWER stop --ANSWER start\n/);
+  project.edit(steps(RERUN));
+  const output = await project.exits(0, 'resume');
+  assert.doesNotMatch(output, /exit=11/);
+  project.assertEffects('stop', 'build v1', 'stop', 'build v2');
+});
+
+test('an earlier step without the option causes no question before the last side effect', async (t) => {
+  const project = await Checkout.corrected(t, `step('pay', pay) step('build', ${RERUN}build)`);
+  await project.exits(0, 'resume');
+  project.assertEffects('pay', 'build v1', 'build v2');
+});
+
+test('the outdated item of a loop has an answer of its own', async (t) => {
+  const project = await Checkout.corrected(t, `step('prepare', back_up)
+    each('send', { 'a', 'b', 'c' }, function(key) act(key == 'b' and '$(cat src)' or key) end)`);
+  assert.match(await project.exits(11, 'resume'), /--ANSWER prepare --ANSWER send --ANSWER send\/b\n/);
+  await project.exits(0, 'resume', '--reuse', 'prepare', '--reuse', 'send', '--rerun', 'send/b');
+  project.assertEffects('backup', 'a', 'v1', 'c', 'v2');
+});
+
+test('a release that has been tagged can be kept as a whole', async (t) => {
+  const project = await Checkout.corrected(t, `step('build', ${RERUN}build) step('tag', function() sh 'git tag v1' end)`);
+  await project.sh(COMMIT);
+  assert.match(await project.exits(11, 'resume'), /git tag -d v1[^]*resume \S+ --ANSWER build --ANSWER tag\n/);
+});
+
+test('a decided plan is carried out if an old result fails the recipe between steps', async (t) => {
+  const project = await Checkout.corrected(t, `local text = step('read', function() return require('fs').read 'src' end)
+    if text ~= 'v2' then fail 'too old' end step('build', build)`);
+  await project.exits(0, 'resume');
+  project.assertEffects('build v2');
+});
+
+test('a variable that a script file expands outdates its step', async (t) => {
+  const project = new Checkout(t, { TARGET: 'staging' });
+  project.write('deploy.sh', 'echo "$TARGET" >>live');
+  project.edit(`step('deploy', ${RERUN}function() sh { 'sh deploy.sh', idempotent = true } end)`);
+  await project.exits(1, 'run', 'r.lua');
+  project.write('online', '');
+  project.env.TARGET = 'production';
+  await project.exits(0, 'resume');
+  project.assertEffects('staging', 'production');
+});
+
 const UNDECIDED = {
+  'a step that inherits reuse from the step around a repeated one': [
+    `step('all', ${REUSE}function() step('build', ${RERUN}build) step('record', back_up) end)`, 'all/record'],
   'a call that the enclosing step has made afterwards': [`step('all', ${RERUN}function() step('build', build) pay() end)`, 'all'],
   'a finished call of the failed step': [`step('build', ${RERUN}build) step('ship', function() pay() check() end)`, 'ship'],
   'a caught failure': [`step('build', ${RERUN}build) pcall(step, 'try', check) step('log', ${RERUN}back_up)`, 'try'],
