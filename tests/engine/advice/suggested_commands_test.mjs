@@ -28,7 +28,7 @@ test('the hint of a failed undo function continues the undo', async (t) => {
 test('suggested resumes keep a pending --until', async (t) => {
   const project = new Project(t);
   project.write('r.lua', `recipe { params = { file = param.string { default = 'bad' } } }
-    step('a', function() end) step('s', function() error 'no' end) gate 'go'`);
+    step('a', function() require('process').sh 'true' end) step('s', function() error 'no' end) gate 'go'`);
   for (const [command, expected] of [
     ['run r.lua --until s', /fix the line/],
     ['run r.lua', /RB0106/],

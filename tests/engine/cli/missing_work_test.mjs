@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 
+import { keeping } from '../../support/advice.mjs';
 import { EVERYWHERE, test, testIn } from '../../support/resume_place.mjs';
 import { CHECK, EditedProject, inside, loop, step } from './edited_project.mjs';
 
@@ -94,7 +95,7 @@ describe('answers', { concurrency: 2 }, () => {
     assert.match(await project.follow(2, '--same'), /no record of "OLD"/);
     assert.match(await project.exits(0, 'runbook status'), /--same NEW=OLD[^]*would do the work again[^]*--removed a/);
     await project.resume(11, '--same b=a');
-    await project.follow(0, '--reuse');
+    await project.exits(0, keeping(project.output));
     assert.equal(project.ledger(), 'a');
   });
 

@@ -77,7 +77,8 @@ end))`);
 
 test('--fresh is offered only where the lock of the unfinished run allows it', async (t) => {
   const project = new Project(t);
-  const recipe = (lock) => `recipe { params = { site = param.string {} }, lock = ${lock} } step('a', function() fail 'no' end)`;
+  const recipe = (lock) => `recipe { params = { site = param.string {} }, lock = ${lock} }
+    step('a', function() require('process').sh 'true' fail 'no' end)`;
   project.write('constant.lua', recipe("'one'"));
   project.write('by_site.lua', recipe('function(p) return p.site end'));
   for (const [file, offeredForOtherSite] of [['constant.lua', false], ['by_site.lua', true]]) {

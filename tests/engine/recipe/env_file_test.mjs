@@ -205,7 +205,7 @@ test('a resume asks if the header names another file, but not if it names its fi
   await project.exits(1, 'run', 'r.lua');
   project.write('r.lua', `${HEAD.replace('.env', 'production.env')} ${WRITE} ${CHECK}`);
   project.write('ready', '');
-  assert.match(await project.exits(11, 'resume'), /RB1227 +\.env has changed[^]*--from write/);
+  assert.match(await project.exits(11, 'resume'), /RB1227 +\.env has changed[^]*--ANSWER write/);
   await project.exits(0, 'resume', '--from', 'write');
   assert.deepEqual(project.lines('seen'), ['staging', 'production']);
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 
 import { CHECKOUTS, EVERYWHERE, test, testIn } from '../../support/resume_place.mjs';
-import { advice, InputProject } from '../files/inputs/project.mjs';
+import { advice, applying, InputProject } from '../files/inputs/project.mjs';
 
 const DEPLOY = "step('check', verify) step('deploy', function() fs.write('live', tostring(p.tag)) end)";
 const PROFILE = (tag) => `version: 1\nprofiles: { prod: { params: { tag: ${tag} } } }`;
@@ -88,7 +88,7 @@ testIn(EVERYWHERE, 'a second correction asks again, and names the steps that use
     project.write('p.env', `tag=${tag}`);
     const report = await project.exits(12, 'resume');
     assert.match(report, /\(file \S*p\.env\)[^]*Finished with the old value: "build"/);
-    await project.follow(1, advice(report)[0]);
+    await project.follow(1, applying(report));
     assert.equal(project.read('live'), tag);
   }
 });

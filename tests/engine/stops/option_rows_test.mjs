@@ -65,7 +65,14 @@ const SITUATIONS = [
     rows: ['new_values'], atTerminal: true,
     args: 'run r.lua --restart -p token=first-token', typed: ['-P values.json', '-p region=eu', '--mocks', '--until last'], printed: /^resume/,
   },
-  { rows: ['after_session'], change: (project) => project.write('list', 'b'), args: 'resume', typed: [...SESSION, '--step'], printed: /^resume.*--ANSWER read/ },
+  { // A plan may repeat finished work, which an earlier approval does not cover.
+    rows: ['after_session'], change: (project) => project.write('list', 'b'),
+    args: 'resume', typed: [...SESSION.filter((option) => option !== '--approve last'), '--step'], printed: /^resume.*--ANSWER read/,
+  },
+  {
+    rows: ['after_session'], steps: `on_fail(function() effect 'react' end)\n${STEPS}`,
+    args: 'resume @last', typed: ['--approve last'], printed: /^resume.*--reuse check/,
+  },
   {
     rows: ['after_session'], change: (project) => project.exits(1, 'undo', '@last', '--yes'),
     args: 'undo @last --yes', typed: ['--include-failed'], printed: /^undo.*--repeat/,

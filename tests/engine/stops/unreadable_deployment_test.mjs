@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 
+import { keeping } from '../../support/advice.mjs';
 import { RecipeProject } from '../../support/recipe_project.mjs';
 
 const FAKE = fileURLToPath(new URL('kubectl.sh', import.meta.url));
@@ -49,7 +50,7 @@ test('that answer does not accept a changed file of the step', async (t) => {
   const project = await deployed(t);
   await project.exits(12, 'echo b >settings; runbook resume');
   assert.match(await followHint(project, 11, '--reuse deploy'), /settings/);
-  await followHint(project, 0, '--reuse deploy');
+  await project.exits(0, keeping(project.output));
 });
 
 test('the answer for an unreadable target also covers the deployments', async (t) => {
