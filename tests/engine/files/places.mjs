@@ -68,9 +68,9 @@ export class Deployment {
   }
 }
 
-/** Returns the printed command that runs a step again, or that accepts this checkout. */
+/** Returns the printed command that runs the undecided steps again, or that accepts this checkout. */
 export function printedAnswer(output) {
-  return /runbook resume .*--(rerun|from|accept-changes)( ?[\w-]+)*/.exec(output)?.[0];
+  return /runbook resume .*--(ANSWER|rerun|from|accept-changes)( ?[\w-]+)*/.exec(output)?.[0].replaceAll('--ANSWER', '--rerun');
 }
 
 /**

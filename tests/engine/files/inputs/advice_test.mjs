@@ -40,8 +40,8 @@ test('an edit of an untracked file outdates the item that has read it, and not a
   const output = await project.exits(11, 'resume');
   assert.match(output, /RB1227 +req\/b.cnf has changed since it was read while "request\/b" ran\n/);
   assert.match(planIn(output), /--ANSWER request\/b/);
-  assert.doesNotMatch(output, /"list" is outdated|request\/a/);
-  await project.follow(0, applying(output, ['list', 'sign/a']));
+  assert.doesNotMatch(output, /"(list|request\/a)" is outdated/);
+  await project.follow(0, applying(output, ['list', 'request', 'sign']));
   assert.deepEqual(project.lines('signed'), ['good a', 'good b']);
 });
 

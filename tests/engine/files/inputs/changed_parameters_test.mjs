@@ -4,7 +4,7 @@ import test from 'node:test';
 
 import { TerminalRun } from '../../../support/terminal_run.mjs';
 import { COMMIT } from './checkout.mjs';
-import { InputProject } from './project.mjs';
+import { applying, InputProject } from './project.mjs';
 
 const STEPS = `step('order', function() process.sh 'echo x >>orders' end)
 local image = step('build', function() return 'app:' .. p.tag end)
@@ -22,7 +22,7 @@ test('the report names the users of the old value, and its command finishes the 
   const project = await failed(t);
   const output = await project.exits(12, 'resume', '-p', 'tag=v 2', '-p', 'site=b');
   assert.match(output, /Finished with the old value: "build"\. A rerun does not undo/);
-  assert.doesNotMatch(await project.applyChange(output), /used it|old result|old value/);
+  assert.doesNotMatch(await project.follow(0, applying(output, ['order'])), /used it|old result|old value/);
   assert.deepEqual([project.read('live'), project.read('orders')], ['app:v 2', 'x\n']);
 });
 
@@ -143,11 +143,11 @@ test('--may-change alone warns, even at a terminal', async (t) => {
   assert.equal(project.read('live'), 'app:v2');
 });
 
-for (const [keys, code, live] of [['ee', 0, 'app:v2'], ['u', 0, 'app:v1'], ['x', 12, 'app:v1']]) {
+for (const [keys, code, live] of [['eue', 0, 'app:v2'], ['u', 0, 'app:v1'], ['x', 12, 'app:v1']]) {
   test(`a terminal continues from the report: ${keys}`, async (t) => {
     const project = await failed(t);
     const terminal = new TerminalRun(project, ['resume', '-p', 'tag=v2']);
-    const entries = [/"build" is outdated/, /"deploy" follows/];
+    const entries = [/"build" is outdated/, /"order" precedes/, /"deploy" follows/];
     for (const [index, key] of [...keys].entries()) await terminal.answer(entries[index], key);
     await terminal.exits(code);
     assert.equal(project.read('live'), live);

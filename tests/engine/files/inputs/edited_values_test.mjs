@@ -38,8 +38,6 @@ describe('an unattended resume stops, and its plan applies the edit', { concurre
     'a constant that setup uses': [`local N = 8080 local n = setup(function() return N end)\n${put('n')}`, 'n'],
     'a constant after a changed setup': [`if setup(function() return 8080 end) > 0 then\n${PORT} end`, 'PORT'],
     'a constant that a wait uses': [`local N = 8080 local n = wait_until('w', function() return N end)\n${put('n')}`, 'N'],
-    'the condition of a skip': [`local N = 8080 ${put("'80' .. '80'")}
-      step('move', function() if N % 2 == 0 then skip 'even' end fs.write('out', tostring(N)) end)`, 'N'],
     'a loop over a value from setup': [`local N = 8080 local list = setup(function() return { 'a/b' } end)
       each('l', list, function() change('printf ' .. N .. ' >out') end)`, 'N'],
     'a decision about a value from setup': [`if setup(function() return 1 end) > 0 then ${PORT} end`, 'PORT'],
@@ -51,7 +49,6 @@ describe('an unattended resume stops, and its plan applies the edit', { concurre
     'a step inside the failed one': [`step('outer', function() ${PORT} verify() end)`, 'PORT'],
     'a step after a handled failure': [`if not pcall(step, 'try', function() fail 'no' end) then ${PORT} end`, 'PORT'],
     'a called recipe': ["run_recipe 'child.lua'", 'N', { 'child.lua': "local N = '8080' step('s', function() require('fs').write('out', N) end)" }],
-    'a result that a later step uses': [`local N = 8080 local n = step('n', function() return N end)\nstep('wait', verify) ${put('n')}`, 'N'],
   };
   for (const [name, [steps, variable, files]] of Object.entries(CASES)) {
     test(name, async (t) => {
@@ -61,6 +58,22 @@ describe('an unattended resume stops, and its plan applies the edit', { concurre
       assert.doesNotMatch(output, /8081 |to 8081/);
       assert.notEqual(project.read('out'), '8081');
       assertSilent(await project.applyChange(output));
+      assert.equal(project.read('out'), '8081');
+      assertSilent(await project.exits(0, 'status'));
+    });
+  }
+});
+
+describe('an unattended resume repeats a step that has had no side effect', { concurrency: 2 }, () => {
+  const CASES = {
+    'the condition of a skip': `local N = 8080 ${put("'80' .. '80'")}
+      step('n', function() if N % 2 == 0 then skip 'even' end fs.write('out', tostring(N)) end)`,
+    'a result that a later step uses': `local N = 8080 local n = step('n', function() return N end)\nstep('wait', verify) ${put('n')}`,
+  };
+  for (const [name, steps] of Object.entries(CASES)) {
+    test(name, async (t) => {
+      const project = await corrected(t, steps, EDIT);
+      assert.match(await project.exits(0, 'resume'), /N has changed since "n" used it, so this resume repeats "n"\n/);
       assert.equal(project.read('out'), '8081');
       assertSilent(await project.exits(0, 'status'));
     });

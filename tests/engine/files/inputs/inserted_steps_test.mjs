@@ -5,7 +5,7 @@ import { describe, test } from 'node:test';
 import { TerminalRun } from '../../../support/terminal_run.mjs';
 import { status } from '../../web/server.mjs';
 import { checkout, corrected } from './checkout.mjs';
-import { planIn } from './project.mjs';
+import { applying } from './project.mjs';
 
 const EDIT = "sed -i 's/if false/if true/' *.lua";
 const disabled = (code) => `\nif false then ${code} end\n`;
@@ -33,7 +33,7 @@ describe('a resume stops, and its plan runs the new step once', { concurrency: 2
       const report = await project.exits(11, 'resume');
       assert.match(report, FINDING);
       assert.equal(project.read('shipped'), '');
-      assert.doesNotMatch(await project.applyChange(report), /the recipe now has|keep their results/);
+      assert.doesNotMatch(await project.follow(0, applying(report, ['new'])), /the recipe now has|keep their results/);
       assert.equal(project.read('shipped'), 'x');
       assert.doesNotMatch(await project.exits(0, 'status'), FINDING);
     });
@@ -90,7 +90,7 @@ for (const [answer, content] of [['--rerun', 'x'], ['--reuse', '']]) {
   test(`a step before a finished call of the failed one stops until ${answer}`, async (t) => {
     const project = await corrected(t, disabled(NEW) + PACK_ONCE, `${EDIT}; rm online`);
     assert.match(await project.exits(11, 'resume'), KEPT_CALL);
-    const command = planIn(await project.exits(11, 'resume')).replace('--ANSWER pack', `${answer} pack`);
+    const command = applying(await project.exits(11, 'resume'), answer === '--reuse' ? ['new', 'pack'] : ['new']);
     assert.match(await project.follow(1, command), /offline/);
     project.write('online', '');
     await project.exits(0, 'resume');

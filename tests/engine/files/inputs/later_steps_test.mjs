@@ -87,7 +87,7 @@ test('a step that prepares the repeated one can be repeated with it', async (t) 
   const project = await corrected(t, `step('clean', function() change 'rm -f out' end)
     step('build', function() change 'test -e out || cp conf out' end) step('upload', function() change 'cp out live' end)`);
   const report = await project.exits(11, 'resume');
-  assert.match(report, /"clean" may be needed again before "build"/);
+  assert.match(report, /"clean" precedes the outdated work/);
   await project.applyChange(report);
   assert.equal(project.read('live'), 'new');
 });

@@ -82,6 +82,7 @@ test('the prompt about a replay conflict', async (t) => {
   await project.failAndCorrect({});
   const terminal = await editAtPrompt(project, 'u', ['resume']);
   await terminal.answer(CHANGED, 'u');
+  await terminal.answer(/deploy conflicts with its earlier attempt/, 'u');
   await terminal.exits(0);
 });
 

@@ -54,7 +54,7 @@ describe('the plan leaves each side effect undecided', { concurrency: 2 }, () =>
     'a failed side effect': [`${BUILD} step('migrate', function() change 'touch half' verify() end)`, '--ANSWER build'],
     'the items of a loop': ["each('put', { 'a', 'b' }, function() change 'cat conf' end)", '--ANSWER put'],
     'one item': ["each('put', { 'conf', 'r.lua' }, function(file) change('cat ' .. file) end)", '--ANSWER put/conf'],
-    'not earlier work': [`step('pay', function() process.sh 'echo >>paid' end) ${BUILD}`, '--ANSWER build'],
+    'earlier work': [`step('pay', function() process.sh 'echo >>paid' end) ${BUILD}`, '--ANSWER pay --ANSWER build', /"pay" precedes the outdated work/],
     'not the wait that checked the work': [`${BUILD} wait_until('up', { timeout = '1m' }, function() return true end)`, '--rerun up --ANSWER build'],
     'items that the result does not list': [`${READ} each('put', { 'a', 'b' }, function() change ':' end)`, '--ANSWER read --ANSWER put'],
   };

@@ -36,7 +36,7 @@ describe("a later step is undecided, and its entry names a repetition's risk", {
     'an undo': ["step('s', { undo = function() end }, function() change ':' return 1 end)", /"s" follows "build"; a rerun replaces the result for its undo/],
     'a later change': [PACK, /"pack" follows "build"\./],
     'a value that the run changes': [
-      `step('s', function() return process.sh { 'echo 3', reads = true }.text end) ${PACK}`, /"s" follows "build"; its result is from before a side effect/,
+      `step('s', function() return process.sh { 'echo 3', reads = true }.text end) ${PACK}`, /"s" follows "build"; its result may be from before a side effect/,
     ],
     'a value that its own step changes': ["step('s', function() local n = fs.read 'db' change ':' return n end)", /"s" follows "build"/],
   };
@@ -110,24 +110,21 @@ test('an answer about a finished call of the failed step applies the change', as
   assert.equal(project.read('sent'), 'oldnew');
 });
 
-test('an interrupted call is resolved before anything is repeated', async (t) => {
-  const project = await checkout(t, `${BUILD} ${PAY} step('s', function() process.sh 'kill -9 $PPID' end)`);
+test('an interrupted call is not repeated unasked, and --from waits for its mark', async (t) => {
+  const project = await checkout(t, `${BUILD} ${PAY} step('s', function() process.sh 'echo >>calls.log; kill -9 $PPID' end)`);
   await project.exits(null, 'run', 'r.lua');
   await project.sh('while test -s .runbook/runs/*/children.lock; do sleep 0.05; done; sleep 0.05; printf new >conf');
   const report = await project.exits(11, 'resume');
-  const [, done, notDone, plan] = advice(report);
+  assert.equal(flagsOf(planIn(report)), '--ANSWER build --ANSWER pay --ANSWER s');
+  assert.match(report, /"s" follows "build".*(interrupted|unknown)/);
+  const unconfirmed = await project.exits(11, 'resume', '--from', 'build');
+  assert.match(unconfirmed, /will be repeated:\n +pay[^]*call-done[^]*Then repeat this command\.\s+runbook .*--from build --yes\n/);
+  assert.equal(project.read('paid'), 'paid old\n');
+  const [done, notDone] = advice(await project.follow(11, applying(report, ['s'])));
   assert.match(done, /^runbook mark \S+ s call-done/);
   assert.match(notDone, /^runbook mark \S+ s not-done/);
-  assert.match(plan, /--ANSWER build --ANSWER pay.*# after you mark the interrupted call/);
-  const repeated = (output) => /call-done[^]*Then repeat this command\.\s+(runbook .*)/.exec(output)[1];
-  assert.match(repeated(await project.follow(11, applying(report, ['s']))), /--rerun build --rerun pay/);
-  const unconfirmed = await project.exits(11, 'resume', '--from', 'build');
-  assert.match(unconfirmed, /will be repeated:\n +pay/);
-  assert.match(repeated(unconfirmed), /--from build --yes$/);
-  assert.equal(project.read('paid'), 'paid old\n');
-  await project.sh(`${notDone}\nsed -i 's/kill -9 $PPID/true/' r.lua`);
-  await project.applyChange(await project.exits(11, 'resume'));
-  assert.equal(project.read('paid'), 'paid old\npaid new\n');
+  await project.follow(0, done);
+  assert.deepEqual([project.read('paid'), project.read('calls.log')], ['paid old\npaid new\n', '\n']);
 });
 
 test('the plan covers the steps that follow an edited step which was inserted', async (t) => {

@@ -196,7 +196,7 @@ test('a correction states each fact once, and JSON omits the answer that repeats
   assert.deepEqual((await status(project)).next.map((command) => command.replace(/^runbook (\w+) \S+/, '$1')), ['status', 'cancel']);
   const terminal = new TerminalRun(project, ['resume']);
   await terminal.answer(/"render" is outdated/, 'e');
-  await terminal.answer(/"order" may be needed again before "\w+"; it is not idempotent/, 'u');
+  await terminal.answer(/"order" precedes the outdated work.*; it is not idempotent/, 'u');
   for (const step of ['back up', 'migrate', 'install']) await terminal.answer(new RegExp(`"${step}" follows`), 'e');
   await terminal.exits(0);
   assert.deepEqual(['live', 'db', 'orders'].map((name) => project.read(name)), ['new', 'new\nnew\n', '\n']);
