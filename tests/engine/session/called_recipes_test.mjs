@@ -174,7 +174,7 @@ test('mistakes in a call are named before the child starts', async (t) => {
 for (const [header, code] of [['recipe {}', 11], ['', 0]]) {
   test(`a child ${header ? 'with a header does not inherit' : 'without a header inherits'} on_replay`, async (t) => {
     const project = projectWith(t, {
-      'child.lua': `${header} step('read', function() require('fs').read 'conf' end) step('end', function() need 'ready' end)`,
+      'child.lua': `${header} step('copy', function() require('fs').copy('conf', 'live') end) step('end', function() need 'ready' end)`,
       'main.lua': "recipe { on_replay = 'reuse' } run_recipe 'child.lua'",
     });
     project.write('conf', 'old');

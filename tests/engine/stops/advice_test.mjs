@@ -231,28 +231,25 @@ for (const [cause, content, message] of [
   ['an invalid key', 'a\r\nb\r\n', /"a\\r" contains a control character/],
   ['a failed validation', 'a\n', /too few users/],
 ]) {
-  test(`a corrected input is offered after ${cause} between steps`, async (t) => {
+  test(`a corrected input is read again after ${cause} between steps`, async (t) => {
     const p = project(t, listUsers('cat users'));
     p.write('users', content);
     await p.commit('r.lua users');
     assert.match(await p.exits(1, 'run', 'r.lua'), message);
-    assert.doesNotMatch(await p.exits(1, 'resume'), /--rerun list/);
+    assert.doesNotMatch(await p.exits(1, 'resume'), /--rerun list|repeats "list"/);
     p.write('users', 'a\nb\n');
-    const report = await p.exits(1, 'resume');
-    assert.match(report, /\busers has changed .*: repeats "list"/);
-    assert.equal(next(report)[0], 'resume RUN --rerun list');
-    await p.exits(0, 'resume', '--rerun', 'list');
+    assert.match(await p.exits(0, 'resume'), /\busers has changed .* so this resume repeats "list"/);
     assert.deepEqual(p.lines('effects'), ['a', 'b']);
   });
 }
 
-test('a repeated failure between steps offers to repeat a read only if it was edited', async (t) => {
+test('after a failure between steps, a resume repeats a read only if it was edited', async (t) => {
   const p = project(t, listUsers('echo a'));
   await p.exits(1, 'run', 'r.lua');
   assert.deepEqual(next(await p.exits(1, 'resume')), ['cancel RUN', 'resume RUN']);
   p.recipe(listUsers('echo a; echo b'));
-  assert.equal(next(await p.exits(1, 'resume'))[0], 'resume RUN --rerun list');
-  await p.exits(0, 'resume', '--rerun', 'list');
+  assert.match(await p.exits(0, 'resume'), /so this resume repeats "list"/);
+  assert.deepEqual(p.lines('effects'), ['a', 'b']);
 });
 
 const MIGRATION = "step('migrate', function() effect 'migrated' end) step('check', verify)";
@@ -260,7 +257,7 @@ const MIGRATION = "step('migrate', function() effect 'migrated' end) step('check
 test('the --restart for an unfinished run works as printed without a terminal', async (t) => {
   const p = project(t, '');
   await p.fails(MIGRATION);
-  for (const format of ['quiet', 'json']) assert.doesNotMatch(await p.exits(12, 'run', 'r.lua', '-o', format), /--yes/);
+  for (const format of ['quiet', 'json']) assert.doesNotMatch(await p.exits(12, 'run', 'r.lua', '-o', format), /^ +runbook .*--yes/m);
   const [, command] = /may repeat "migrate"[^]*start over\.\n {4}runbook (.*)/.exec(await p.exits(12, 'run', 'r.lua'));
   await p.exits(0, ...command.split(' '));
   assert.deepEqual(p.lines('effects'), ['migrated', 'migrated']);
