@@ -69,7 +69,7 @@ const QUESTIONS = [
   { args: ['run', 'r.lua'], replies: [['sh[o]w:', 'w', 'Enter']], effects: AGAIN },
   { args: ['run', 'r.lua'], replies: [['sh[o]w:', 'r', 'Enter']], effects: ALL },
   { args: ['run', 'r.lua'], replies: [['sh[o]w:', 'b', 'Enter'], [RESTART, 'y']], effects: AGAIN },
-  { args: ['run', 'r.lua'], replies: [['sh[o]w:', 'o', 'Enter'], ['sh[o]w:', 'Enter']], effects: ALL },
+  { args: ['run', 'r.lua'], replies: [['sh[o]w:', 'o', 'Enter'], ['sh[o]w:', 'r', 'Enter']], effects: ALL },
   { args: ['run', 'r.lua', '-p', 'tag=2'], replies: [['sh[o]w:', 'r', 'Enter']], effects: ALL },
 ];
 
