@@ -50,7 +50,7 @@ test('one job carries out a decided plan in a second session, and its submission
   await team.node.sh('rm hold');
   for (const command of [pod, follower]) {
     const { output } = await expectExit(command, 0, /conf has changed.*so this resume repeats "build"/);
-    assert.doesNotMatch(output, /RB1227/);
+    assert.doesNotMatch(output, /RB1227|exit=11/);
   }
   assert.deepEqual(await submission(), { state: 'ok', number: 2, open: false });
   await expectExit(job(), 0, NOTHING);

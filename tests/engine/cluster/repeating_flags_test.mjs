@@ -116,7 +116,7 @@ test('a restart says why it keeps a run whose lock only the job can compute', as
   await expectExit(project.runbook(...RESTART, '--on', 'prod', '--detach'), 12, /RB0106.*only the job can tell[^]*runbook cancel/);
 });
 
-test('after a committed fix, a job names the step that holds the old commit', async (t) => {
+test('after a committed fix, a job names the step that holds the old commit, and repeats it because it only reads', async (t) => {
   const team = cluster.team(t);
   const project = await team.checkout(`step('commit', function() return require('process').sh { 'cat ${team.node.path('head')}', reads = true }.text end)
     gate 'go'`);
@@ -125,10 +125,11 @@ test('after a committed fix, a job names the step that holds the old commit', as
   const run = await project.submit();
   await expectExit(team.job(run, 1)(), 10);
   await commit();
-  for (const [job, flags, code, ...patterns] of [[2, [], 10], [3, ['--update'], 11, /RB1227 +"commit" has \w+ in its result/], [4, ['--from', 'commit'], 10]]) {
+  for (const [job, flags, code, ...patterns] of [[2, [], 10], [3, ['--update'], 10, /"commit" has \w+ in its result.*so this resume repeats "commit"/]]) {
     await expectExit(project.runbook('resume', '--detach', ...flags), 0);
     await expectExit(team.job(run, job)(), code, ...patterns);
   }
+  assert.equal((await project.status(run)).steps[0].result, team.node.read('head').trim());
 });
 
 /** Executes each job that has not run yet, until the command has ended. Returns the command's result. */
@@ -175,7 +176,7 @@ for (const [name, args, code, pattern, added, effects] of [
   ['starts over after a failure', ['status'], 0, /runbook (run .*)/, [], 'a a'],
   ['starts over with a corrected parameter', CORRECTED, 12, /runbook (run .*)/, ['--yes'], 'a b'],
   ['continues with a corrected parameter', [...CORRECTED, '--update'], 12, /runbook (.*--may-change.*--on prod --update)/, ['--rerun', 'deploy'], 'a b'],
-  ['a plan gives for a corrected parameter', [...CORRECTED, '--may-change', 'site', '--dry-run'], 0, /runbook (.*--rerun deploy)/, [], 'a b'],
+  ['a plan gives for a corrected parameter', [...CORRECTED, '--may-change', 'site', '--dry-run'], 0, /runbook (.*--ANSWER deploy.*)/, [], 'a b'],
 ]) {
   test(`the printed command that ${name} stays on the cluster`, async (t) => {
     const team = cluster.team(t);
@@ -186,7 +187,7 @@ for (const [name, args, code, pattern, added, effects] of [
     team.node.write('online', '');
     const output = await project.exits(code, ...args);
     const [, command] = pattern.exec(output) ?? assert.fail(output);
-    await expectExit(withJobs(team, new Set(team.names('jobs')), project.runbook(...command.split(' '), ...added, '--detach')), 0, /Submitted/);
+    await expectExit(withJobs(team, new Set(team.names('jobs')), project.runbook(...command.replace('--ANSWER', '--rerun').split(' '), ...added, '--detach')), 0, /Submitted/);
     assert.deepEqual([team.effects().join(' '), (await project.status('@last')).state], [effects, 'ok']);
   });
 }
@@ -201,8 +202,8 @@ test('a job compares an edited constant with the sources in PostgreSQL, and its 
   await project.sh('sed -i s/port-a/port-b/ r.lua');
   await project.exits(0, 'resume', '--update', '--detach');
   await expectExit(team.job(run, 2)(), 11, /PORT has changed since "deploy" used it/);
-  const [, command] = /applies the change.*\n +runbook (.*)/.exec(await project.exits(0, 'status'));
-  await project.exits(0, ...command.split(' '), '--detach');
+  const [, command] = /runbook (resume .*--ANSWER deploy.*)/.exec(await project.exits(0, 'status'));
+  await project.exits(0, ...command.replace('--ANSWER', '--rerun').split(' '), '--detach');
   await expectExit(team.job(run, 3)(), 10);
   assert.equal(team.node.read('live'), 'port-b');
   assert.doesNotMatch(await project.exits(0, 'status'), /PORT/);

@@ -259,6 +259,7 @@ test("a plan's form keeps its button visible and marks a missing answer, and the
   await press(page, 'Decide…');
   await see(page, 'conf has changed', 'dialog');
   const { y, height } = await page.getByRole('button', { name: 'Resume', exact: true }).boundingBox();
+  assert.ok(y > 0 && y + height < 900, `the button is at ${y}`);
   assert.equal(await page.getByRole('radiogroup').count(), 6);
   assert.equal(await page.getByRole('radio', { checked: true }).count(), 0);
 
@@ -272,7 +273,6 @@ test("a plan's form keeps its button visible and marks a missing answer, and the
   await press(page, 'Resume');
   await see(page, 'Succeeded in');
   assert.deepEqual([project.read('live'), project.read('work')], ['new', '\n'.repeat(4)]);
-  assert.ok(y > 0 && y + height < 900, `the button was at ${y}`);
 });
 
 test("a recipe's form keeps its values and marks when the unfinished run ends", async (t) => {

@@ -7,6 +7,7 @@ import { choiceWith, serve, startJob, writeJob } from './server.mjs';
 const CHECK = "step('check', function() assert(require('fs').exists 'fixed') end)";
 const effect = (name, options = '') => `step('${name}', { ${options} }, function() sh "echo '${name}' >>ledger" end)`;
 const BUILD = `step('build', function() sh 'echo "build $(cat conf)" >>ledger' end)`;
+const DECLARED_BUILD = BUILD.replace('function', "{ on_change = 'rerun', idempotent = true }, function");
 const LINT = "step('lint', function() require('process').run { 'cat', 'conf', reads = true } end)";
 const RELEASE = [BUILD, effect('back up'), effect('deploy')].join('\n');
 
@@ -88,7 +89,7 @@ test('decided steps are named but not asked about, and a loop is one question', 
 });
 
 test('a decided plan is carried out by the first resume', async (t) => {
-  const { project, run } = await failedRun(t, BUILD.replace('function', "{ on_change = 'rerun', idempotent = true }, function") + effect('back up', "on_change = 'reuse'"));
+  const { project, run } = await failedRun(t, DECLARED_BUILD + effect('back up', "on_change = 'reuse'"));
   project.write('conf', 'new');
   const server = await serve(project);
   await finishes({ project, run, server }, (await server.form(run, 'resume')).fields, ['build new']);
@@ -96,7 +97,7 @@ test('a decided plan is carried out by the first resume', async (t) => {
 
 test('an option that is added to the recipe answers a form without verdicts', async (t) => {
   const stop = await stoppedAtPlan(t, BUILD);
-  writeJob(stop.project, `${BUILD.replace('function', "{ on_change = 'rerun', idempotent = true }, function")}\n${CHECK}`);
+  writeJob(stop.project, `${DECLARED_BUILD}\n${CHECK}`);
   await finishes(stop, (await stop.server.form(stop.run, 'resume')).fields, ['build new']);
 });
 
