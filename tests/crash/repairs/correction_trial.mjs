@@ -127,7 +127,7 @@ export class CorrectionTrial {
       return new Move(`mark ${step} ${hasActed ? 'call-done' : 'not-done'}`);
     }
     if (reply.move.decision) return new Move('resume');
-    if (reply.asksFirst) return reply.printed.map(parse).find(({ command }) => command === 'resume');
+    if (reply.refersToResume) return reply.printed.map(parse).find(({ command }) => command === 'resume');
     if (!reply.template) return undefined;
     if (reply.error === 'RB0106') return parse(fillAnswers(reply.template, () => false));
     run.hasAnswered = true;

@@ -88,6 +88,11 @@ export class Reply {
     return this.stderr.includes(', so this resume repeats ');
   }
 
+  /** After a commit, no answer to `runbook run` finishes the earlier run. */
+  get refersToResume() {
+    return /use\s+the\s+resume\s+below/.test(this.stderr);
+  }
+
   get needsYes() {
     return this.isRefusal && /needs (a )?confirmation/.test(this.output);
   }
