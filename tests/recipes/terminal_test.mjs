@@ -71,7 +71,7 @@ const RECIPES = {
       steps: 10,
       input: {
         file: 'artefacts/deployed_contracts.json',
-        until: 'list known OCR3 contracts',
+        until: 'delete jobs',
         correction: (text) => JSON.stringify({ ...JSON.parse(text), ocrContract: DEPLOYER }),
       },
       async check() {
