@@ -426,13 +426,15 @@ class StepCoverage {
     SequentialSteps effects(state_);
     SequentialSteps prepared(state_);
     SequentialSteps last(state_);
+    Sequence latest_effect = 0;  // nothing has undone a step that has run since
     for (auto position = order_.rbegin(); position != order_.rend(); ++position) {
       const StepState& step = **position;
       if (!has_acted(step)) {
         continue;
       }
-      if (prepared.find(step) != nullptr ||
-          (last.find(step) != nullptr && repetition_.obstacles(step).empty())) {
+      const bool is_needed = prepared.find(step) != nullptr ||
+                             (last.find(step) != nullptr && repetition_.obstacles(step).empty());
+      if (is_needed && step.started < latest_effect) {
         earlier_.try_emplace(&step, "precedes the outdated work, which may need it again");
       }
       if (const auto own = open.find(&step); own != open.end()) {
@@ -440,6 +442,9 @@ class StepCoverage {
         (is_last ? last : prepared).add(step);
       }
       effects.add(step);
+      latest_effect =
+          std::max(latest_effect,
+                   has_result(step.state) ? step.finished : state_.calls_of(step).back()->begun);
     }
   }
 

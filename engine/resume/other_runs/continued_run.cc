@@ -9,6 +9,7 @@
 #include "engine/journal/stops/open_conflicts.h"
 #include "engine/journal/submission.h"
 #include "engine/resume/checkout/directory_change.h"
+#include "engine/resume/checkout/old_commit.h"
 #include "engine/resume/checkout/run_commits.h"
 #include "engine/session/admission.h"
 #include "engine/session/context/differences.h"
@@ -41,7 +42,8 @@ std::optional<OtherCommit> find_other_commit(Store& store, const RunState& state
         context_differences({.git = GitState{.commit = commit}}, {.git = here}),
         [](const ContextDifference& difference) { return !difference.is_unknown; });
   };
-  if (!std::ranges::all_of(own, is_other)) {
+  if (!std::ranges::all_of(own, is_other) ||
+      has_only_irrelevant_changes(state, options.root, own.back(), here.commit)) {
     return std::nullopt;
   }
   return OtherCommit{.started = own.front(), .requested = here.commit};
