@@ -31,7 +31,7 @@ for (const [call, file, name = file, shown = file] of [
     const before = project.lines('out');
     const output = await project.exits(11, 'resume');
     assert.ok(output.includes(`${shown} is new`), output);
-    await project.follow(0, /Next:[^]*?(runbook resume .*)/.exec(output)[1]);
+    await project.applyChange(output);
     assert.deepEqual(project.lines('out'), [...before, name]);
   });
 }
