@@ -5,7 +5,7 @@ import { describe, test } from 'node:test';
 import { TerminalRun } from '../../../support/terminal_run.mjs';
 import { status } from '../../web/server.mjs';
 import { checkout, corrected } from './checkout.mjs';
-import { applying } from './project.mjs';
+import { applying, planIn } from './project.mjs';
 
 const EDIT = "sed -i 's/if false/if true/' *.lua";
 const disabled = (code) => `\nif false then ${code} end\n`;
@@ -90,7 +90,7 @@ for (const [answer, content] of [['--rerun', 'x'], ['--reuse', '']]) {
   test(`a step before a finished call of the failed one stops until ${answer}`, async (t) => {
     const project = await corrected(t, disabled(NEW) + PACK_ONCE, `${EDIT}; rm online`);
     assert.match(await project.exits(11, 'resume'), KEPT_CALL);
-    const command = applying(await project.exits(11, 'resume'), answer === '--reuse' ? ['new', 'pack'] : ['new']);
+    const command = planIn(await project.exits(11, 'resume')).replace('--ANSWER pack', `${answer} pack`);
     assert.match(await project.follow(1, command), /offline/);
     project.write('online', '');
     await project.exits(0, 'resume');

@@ -25,6 +25,7 @@ export function assertRepeatsAsNamed(named, report, before, after) {
   assert.deepEqual(repeated.filter((path) => !isNamed(path) && !enclosesNamed(path)), [], `also repeated:\n${report}`);
   for (const path of before.once.filter((step) => after.once.includes(step))) {
     assert.ok(isNamed(path), `${path} has paid again:\n${report}`);
-    assert.match(report, new RegExp(`"${path.split('/')[0]}[/"].*it is not idempotent`));
+    // A long plan explains only its first entries.
+    assert.match(report, new RegExp(`"${path.split('/')[0]}[/"].*it is not idempotent|The command below has \\d+ more`));
   }
 }
