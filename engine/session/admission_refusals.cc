@@ -84,9 +84,7 @@ constexpr const char* kStartAnother = "or keep it and start another";
 /// Returns the answers for a rival that no process executes.
 Decision idle_rival_advice(const Rival& rival, const NewRunCommands& commands) {
   const CommandLine cancel{"cancel", rival.run.id};
-  Decision advice{
-      .answers = {{"continue it, without repeating its finished steps", {rival.next_command}},
-                  {"or cancel it", {cancel}}}};
+  Decision advice{.answers = {{"continue it", {rival.next_command}}, {"or cancel it", {cancel}}}};
   if (current_ci_job() &&
       rival.payments.empty()) {  // a resume would deploy the earlier job's commit
     advice.answers = {{"cancel it", {cancel}}, {"or continue it", {rival.next_command}}};
@@ -106,7 +104,7 @@ Decision idle_rival_advice(const Rival& rival, const NewRunCommands& commands) {
     advice.answers.insert(
         advice.answers.begin(),
         {fmt::format(
-             "replace {} with --restart{} to do all steps again, or {} to finish only that run",
+             "replace {} with --restart{} to do all steps again, or {} to finish that run",
              kAnswerPlaceholder, rival.repeats.empty() ? "" : " --yes",
              rival.has_other_commit ? "use the resume below" : "with --continue --retry-failed"),
          {std::move(choice)}});

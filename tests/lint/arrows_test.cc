@@ -75,10 +75,12 @@ const std::map<std::string, Folders> kInnerArrows = {
     {"engine/files/edits", {"engine/files/git"}},
     {"engine/step/replay/rules", {}},
     // One layer: steps and calls use the subfolders, which use the session.
-    {"engine/step", {"engine/step/loops", "engine/step/moves", "engine/step/replay"}},
+    {"engine/step",
+     {"engine/step/loops", "engine/step/moves", "engine/step/replay", "engine/step/values"}},
     {"engine/step/loops", {"engine/step"}},
     {"engine/step/moves", {"engine/step"}},
-    {"engine/step/replay", {"engine/step", "engine/step/replay/rules"}},
+    {"engine/step/replay", {"engine/step", "engine/step/replay/rules", "engine/step/values"}},
+    {"engine/step/values", {"engine/step"}},
     // One layer: a call resolves its secrets, which the call's result can extend.
     {"engine/lua/calls", {"engine/lua", "engine/lua/calls/secrets"}},
     {"engine/lua/calls/secrets", {"engine/lua/calls"}},

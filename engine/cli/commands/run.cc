@@ -64,7 +64,7 @@ std::string choices(const std::optional<Error>& refusal, bool can_restart,
                     const std::string& resume) {
   const std::string others = can_restart ? "cancel and [b]egin again  sh[o]w: " : "sh[o]w: ";
   if (!refusal) {
-    return "[r]esume it, without its finished steps  ne[w] run  " + others;
+    return "[r]esume that run  ne[w] run  " + others;
   }
   const char* fresh = "ne[w] run";
   if (refusal->code == Code::secret_changed) {

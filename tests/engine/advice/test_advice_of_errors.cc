@@ -152,6 +152,9 @@ output { deployed = p.tag .. ' ' .. p.size }
     CHECK(type(folder.path(), hinted("cancel") + key).exit == 0);
   }
   std::string start = hinted("run");
+  if (const std::size_t placeholder = start.find("ANSWER"); placeholder != std::string::npos) {
+    start.replace(placeholder, 6, "restart");
+  }
   const std::size_t hidden = start.find("key=...");
   REQUIRE(hidden != std::string::npos);
   start.replace(hidden, 7, "key=a-long-secret");

@@ -57,8 +57,11 @@ TEST_CASE("a run whose key was rotated goes on, is undone or cancelled once some
   CHECK(folder.read("ledger") == "a first-secret\n");
   std::string said =
       behind(refused.err, command.starts_with("resume")
-                              ? "If it was only rotated, keep the finished work.\n"
+                              ? "as after a rotation.\n"
                               : "If it was rotated or corrected, continue with the new value.\n");
+  if (const std::size_t placeholder = said.find("ANSWER"); placeholder != std::string::npos) {
+    said.replace(placeholder, 6, "reuse");
+  }
   said += command.ends_with("--yes") ? " --yes" : "";
   const Ran done = type(folder.path(), kRotated + said);
   INFO(said << "\n" << done.err);

@@ -146,9 +146,9 @@ TEST_CASE("an inserted step with an equal call is not taken for a renamed one", 
   const Ran stopped = edited(folder, edit.before, edit.after);
   CHECK(stopped.exit == 11);
   CHECK_THAT(stopped.err, ContainsSubstring("RB1227  the recipe now has"));
-  CHECK(
-      type(folder.path(), "runbook resume 2>&1 | grep '^ *runbook resume .* --reuse' | sh").exit ==
-      0);
+  CHECK(type(folder.path(),
+             "runbook resume 2>&1 | sed -n '/^ *runbook resume /s/ANSWER/reuse/gp' | sh")
+            .exit == 0);
   const std::string ledger = folder.read("ledger");
   CHECK(std::to_string(std::count(ledger.begin(), ledger.end(), '\n')) == edit.renamed_from);
 }

@@ -98,17 +98,17 @@ TEST_CASE("on a terminal run offers to resume, to show, or to begin anew", "[cli
   TerminalProgram terminal(
       {RUNBOOK_BINARY, "run", recipe, "--state", (folder.path() / ".runbook").string()},
       {{"CI", ""}});
-  REQUIRE(terminal.shows("[R]esume  ne[w] run  cancel and [b]egin again  sh[o]w: "));
+  REQUIRE(terminal.shows("[r]esume that run  ne[w] run  cancel and [b]egin again  sh[o]w: "));
   terminal.type("o\n");
   REQUIRE(terminal.shows("Steps"));
-  REQUIRE(terminal.shows("[R]esume  ne[w] run  cancel and [b]egin again  sh[o]w: "));
+  REQUIRE(terminal.shows("[r]esume that run  ne[w] run  cancel and [b]egin again  sh[o]w: "));
   terminal.type("r\n");
   CHECK(terminal.wait() == 0);
   CHECK_THAT(terminal.screen(), ContainsSubstring("first: made"));
   CHECK(folder.read("effects") == "once\n");
 }
 
-TEST_CASE("Enter begins a new run where the unfinished one has other parameters", "[cli]") {
+TEST_CASE("run offers a new run where the unfinished one has other parameters", "[cli]") {
   const Folder folder;
   const std::string recipe =
       folder
@@ -118,15 +118,15 @@ TEST_CASE("Enter begins a new run where the unfinished one has other parameters"
                  "output { released = p.version }\n")
           .string();
   CHECK(run_runbook({"run", "release.lua", "-p", "version=1"}, folder.path()).exit == 1);
-  const std::string key = GENERATE("\n", "r\n");
+  const std::string key = GENERATE("w\n", "r\n");
   TerminalProgram terminal({RUNBOOK_BINARY, "run", recipe, "-p", "version=2", "--state",
                             (folder.path() / ".runbook").string()},
                            {{"CI", ""}});
   REQUIRE(terminal.shows("version was 1 when the run was started, but is now 2."));
-  REQUIRE(terminal.shows("ne[W] run  [r]esume with the original parameters  cancel and"));
+  REQUIRE(terminal.shows("ne[w] run  [r]esume with the original parameters  cancel and"));
   terminal.type(key);
-  CHECK(terminal.wait() == (key == "\n" ? 0 : 1 << 8));
-  CHECK_THAT(terminal.screen(), ContainsSubstring(key == "\n" ? "released: 2" : "sick"));
+  CHECK(terminal.wait() == (key == "w\n" ? 0 : 1 << 8));
+  CHECK_THAT(terminal.screen(), ContainsSubstring(key == "w\n" ? "released: 2" : "sick"));
 }
 
 TEST_CASE("A new run on a terminal ends the one that has its lock, if that is wanted", "[cli]") {
@@ -142,8 +142,8 @@ TEST_CASE("A new run on a terminal ends the one that has its lock, if that is wa
   TerminalProgram terminal({RUNBOOK_BINARY, "run", recipe, "-p", "tag=v8", "--state",
                             (folder.path() / ".runbook").string()},
                            {{"CI", ""}});
-  REQUIRE(terminal.shows("ne[W] run  [r]esume with the original parameters  cancel and"));
-  terminal.type("\n");
+  REQUIRE(terminal.shows("ne[w] run  [r]esume with the original parameters  cancel and"));
+  terminal.type("w\n");
   REQUIRE(terminal.shows("Cancel that run permanently and start a new run? [y/N]: "));
   const bool is_wanted = GENERATE(false, true);
   terminal.type(is_wanted ? "y" : "n");
@@ -174,14 +174,14 @@ TEST_CASE("A run is offered for what it can still do", "[cli]") {
       {{"CI", ""}, {"KEY", is_undone ? key : "another-secret"}});
   if (is_undone) {
     REQUIRE(terminal.shows("That run cannot be resumed: the run is being undone"));
-    REQUIRE(terminal.shows("\nne[W] run  sh[o]w: "));
+    REQUIRE(terminal.shows("\nne[w] run  sh[o]w: "));
     terminal.type("r\n");
-    REQUIRE(terminal.shows("\nne[W] run  sh[o]w: "));  // asked again
+    REQUIRE(terminal.shows("\nne[w] run  sh[o]w: "));  // asked again
   } else {
     REQUIRE(terminal.shows("key has changed since the run was started"));
-    REQUIRE(terminal.shows("ne[W] run  [r]esume with the rotated secret  sh[o]w: "));
+    REQUIRE(terminal.shows("ne[w] run  [r]esume with the rotated secret  sh[o]w: "));
   }
-  terminal.type("\n");
+  terminal.type("w\n");
   CHECK(terminal.wait() == 1 << 8);
   CHECK(id_of(folder) != first);
 }

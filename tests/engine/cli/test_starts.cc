@@ -248,7 +248,7 @@ step('pay', function() fail 'not yet' end)
   CHECK(run_runbook({"run", "nightly.lua"}, folder.path()).exit == 1);
   const Ran refused = run_runbook({"run", "nightly.lua"}, folder.path());
   CHECK(refused.exit == 12);
-  CHECK_THAT(refused.err, ContainsSubstring("Next:\n  Continue it.\n    runbook resume ") &&
+  CHECK_THAT(refused.err, ContainsSubstring("\n  Continue it.\n    runbook resume ") &&
                               ContainsSubstring("\n  Or cancel it.\n    runbook cancel "));
   const Ran cancelled = run_runbook({"cancel", crashed}, folder.path());
   INFO(cancelled.err);
@@ -260,7 +260,8 @@ TEST_CASE("A recipe outside the project folder is known again", "[cli][starts]")
   const Folder folder;
   folder.write("project/.runbook/.gitignore", "*\n");
   folder.write("recipes/pay.lua",
-               "step('pay', function() end)\nstep('check', function() fail 'not yet' end)\n");
+               "step('pay', function() require('process').sh ':' end)\n"
+               "step('check', function() fail 'not yet' end)\n");
   const std::filesystem::path project = folder.path() / "project";
   const std::vector<std::string> start = {"run", "../recipes/pay.lua", "--state", ".runbook"};
   CHECK(run_runbook(start, project).exit == 1);

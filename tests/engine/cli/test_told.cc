@@ -144,7 +144,7 @@ TEST_CASE("a rerun with a new result stops for the steps that used the former on
   INFO(changed.err);
   CHECK(changed.exit == 11);
   CHECK_THAT(changed.err, ContainsSubstring(R"(port has changed since "write it" used it)") &&
-                              ContainsSubstring("--from 'write it'"));
+                              ContainsSubstring("--ANSWER 'write it'"));
   CHECK(run_runbook({"rewind", "@last", "--to", "choose the port", "--yes"}, folder.path()).exit ==
         0);
   CHECK(run_runbook({"resume"}, folder.path()).exit == 0);
