@@ -57,7 +57,7 @@ describe('a resume asks, and one printed command gets past', { concurrency: 2 },
     },
     'a file beside a running service': { steps: `${use('cat conf')} ${service(':')}` },
     'a file that an open manual step does not name': { last: "manual('edit', { text = 'Confirm the change in conf.d/conf and reconf' })", code: 10, flags: ' --approve edit' },
-    'a deleted input of a module': { steps: "step('use', function() fs.copy('conf', 'out') end)", change: 'rm conf', finding: /conf was deleted after "use" used it/, places: CHECKOUTS },
+    'a deleted input of a module': { steps: "step('use', function() fs.read 'conf' change ':' end)", change: 'rm conf', finding: /conf was deleted after "use" used it/, places: CHECKOUTS },
     'an outside file that a module has read': {
       before: `echo old >${OUTSIDE}`, steps: "step('use', function() fs.copy(env 'OUTSIDE', 'out') end)", change: `echo new >${OUTSIDE}`, finding: /\.outside has changed/,
     },
