@@ -6,6 +6,7 @@ import { describe, test } from 'node:test';
 
 import { cache, top } from '../../../support/project.mjs';
 import { checkout, COMMIT } from './checkout.mjs';
+import { applying } from './project.mjs';
 
 // `warm` precedes the run. `noise` is what an operator may run by hand. `result` prints "old" or "new".
 const TOOLS = {
@@ -109,7 +110,9 @@ for (const [name, tool] of Object.entries(TOOLS)) {
         await project.sh(`sed -i s/old/new/ ${tool.source}`);
         const report = await project.exits(11, 'resume');
         assert.match(report, new RegExp(`${tool.source} has changed since .*"work" ran`));
-        await project.applyChange(report, stop.flags);
+        // A gate lists the changed files before an approval counts.
+        await project.follow(stop.flags ? stop.code : 0, applying(report));
+        if (stop.flags) await project.exits(0, 'resume', ...stop.flags);
         assert.match(await project.sh(tool.result), /new/);
       });
 
