@@ -103,7 +103,7 @@ function outputs(project) {
 
 /** Omits backups, saved values and all payments but the last, which differ once their steps have run twice. */
 function latestOutputs(project, { steps }) {
-  const saved = ['replicas', ...[...steps.matchAll(/cp out\/live out\/(s\d)/g)].map(([, name]) => name)];
+  const saved = ['replicas', ...[...steps.matchAll(/out\/live(?: |', ')out\/(s\d)/g)].map(([, name]) => name)];
   const entries = Object.entries(outputs(project)).filter(([name]) => !saved.includes(name));
   return Object.fromEntries(entries.map(([name, content]) => [name, content.trimEnd().split('\n').at(-1)]));
 }
