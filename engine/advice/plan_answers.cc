@@ -91,7 +91,9 @@ std::vector<std::string> plan_lines(const CorrectionPlan& plan, std::size_t most
     }
   }
   if (count > most) {
-    lines.push_back(fmt::format("The command below has {} more.", count - most));
+    lines.push_back(
+        fmt::format("The command below has {} more. Run runbook status to see what they repeat.",
+                    count - most));
   }
   if (const std::string decided = decided_text(plan); count > 0 && !decided.empty()) {
     lines.push_back(fmt::format("The command also {}.", decided));

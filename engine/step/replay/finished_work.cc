@@ -25,7 +25,8 @@ bool resolve_finding(Session& session, const OutdatedWork& finding) {
   return true;
 }
 
-/// An answer about finished work answers nothing in a new attempt.
+/// An answer about finished work answers nothing in a new attempt. A waiting gate keeps its flag,
+/// which accepts the changed files.
 void expire_answers(Session& session) {
   SessionSettings& settings = session.settings;
   std::set<std::string> expired;
@@ -37,7 +38,8 @@ void expire_answers(Session& session) {
     }
   }
   for (const StepState& step : session.state().steps) {
-    const bool is_unfinished = !has_result(step.state) && step.state != State::pending;
+    const bool is_unfinished =
+        !has_result(step.state) && step.state != State::pending && step.kind != Kind::gate;
     if (const std::string* flag =
             has_question && is_unfinished ? reuse_flag_for(settings, step.path) : nullptr) {
       expired.insert(*flag);
