@@ -258,9 +258,9 @@ std::set<std::string> UsedFiles::find(const TrackedFiles& tracked) const {
       log_debug(error.message);
     }
   }
-  for (auto file = tracked.files().begin(); needs_tracked && file != tracked.files().end();
-       ++file) {
-    names.insert(file->first);
+  if (needs_tracked) {
+    std::ranges::transform(tracked.files(), std::inserter(names, names.end()),
+                           [](const auto& file) { return file.first; });
   }
   return names;
 }
