@@ -53,9 +53,8 @@ constexpr auto kGuessedOptions = std::to_array<CommandLineGuess>({
      "work",
      "--same"},
     {"--ANSWER",
-     "replace --ANSWER with --continue --retry-failed to finish only the unfinished run, or with "
-     "--restart to do "
-     "all steps again",
+     "replace --ANSWER with --restart to do all steps again. To finish the unfinished run instead: "
+     "runbook resume",
      "--restart"},
     {"--dry-run --dryrun --dry --plan --check --simulate --diff --noop",
      "a dry run exists only for run, resume, undo and prune: runbook plan RECIPE, or runbook "

@@ -10,12 +10,10 @@
 #include "engine/advice/repeating_commands.h"
 #include "engine/advice/suggested_commands.h"
 #include "engine/base/tick_key.h"
-#include "engine/files/git/git_refs.h"
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/load.h"
 #include "engine/journal/locations/path_prefixes.h"
 #include "engine/journal/open_call.h"
-#include "engine/journal/records/session_context.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/undo_order.h"
 #include "engine/session/run_search.h"
@@ -151,8 +149,6 @@ class RivalSearch {
       found.repeats = new_run_repeats(state, "a new run may repeat ");
       found.lost = find_lost_events(store_, other.id);
       found.environment = run_environment(state);
-      const auto git = recorded_context(state).value_or(SessionContext()).git;
-      found.has_other_commit = git && git->commit != GitRefs(root_).resolve("HEAD");
       found.can_restart = other.is_own && !owner.silent && recipe_.contains(other) &&
                           !has_other_lock(other) && !refusal_to_restart(state, other.id) &&
                           (is_tick_ || can_restart_others(found));

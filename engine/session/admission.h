@@ -40,8 +40,7 @@ struct Rival {
   std::optional<LostEvents> lost{};             ///< if set, refusal() reports this instead
   std::string repeats{};                        ///< new_run_repeats(), as a note
   bool can_restart = false;                     ///< `run --restart` would cancel it
-  bool has_other_commit = false;  ///< than the checkout, so `run --continue` would stop
-  std::string environment{};      ///< run_environment()
+  std::string environment{};                    ///< run_environment()
 
   /// Returns a copy that offers --restart only if the new run has the same run_environment().
   Rival for_start(const std::string& new_environment) const;

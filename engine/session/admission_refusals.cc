@@ -97,16 +97,16 @@ Decision idle_rival_advice(const Rival& rival, const NewRunCommands& commands) {
     CommandLine restart = *commands.restart;
     restart.needs_confirmation = !rival.repeats.empty();
     advice.answers.push_back({"or cancel it and start over", {std::move(restart)}});
-    // People paste the first command, and neither answer is a safe default.
+    // People paste the first command, and neither answer is a safe default. --continue is no
+    // answer, because with other parameters it also starts a new run.
     CommandLine choice = *commands.restart;
     std::ranges::replace(choice.options, CommandLine::Option{"--restart"},
                          CommandLine::Option{kAnswerPlaceholder});
     advice.answers.insert(
         advice.answers.begin(),
-        {fmt::format(
-             "replace {} with --restart{} to do all steps again, or {} to finish that run",
-             kAnswerPlaceholder, rival.repeats.empty() ? "" : " --yes",
-             rival.has_other_commit ? "use the resume below" : "with --continue --retry-failed"),
+        {fmt::format("replace {} with --restart{} to do all steps again, or use the resume below "
+                     "to finish that run with its original parameters",
+                     kAnswerPlaceholder, rival.repeats.empty() ? "" : " --yes"),
          {std::move(choice)}});
   }
   if (rival.lock.empty()) {

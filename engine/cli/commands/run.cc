@@ -260,7 +260,8 @@ Command run_command() {
            {"--yes", "", "confirm --restart; answers no other question", optional},
            {.name = "--from", .value = "STEP", .help = "rejected with a hint", .is_hidden = true},
            {"--continue", "",
-            "resume the unfinished run without prompting, or start a new run if there is none",
+            "resume the unfinished run without prompting; start a new run if there is none, or "
+            "afterwards if the parameters differ",
             optional},
            kOnceForParameter,
            kMayChangeParameter,

@@ -47,7 +47,7 @@ async function react(site, incident, screen) {
   const [first = ''] = commands;
   if (/^runbook resume .*--ANSWER/.test(first)) return ['asks', await answerPlan(site, incident, screen, commands)];
   if (incident.repair) return ['repaired', incident.repair.replace('@RUN', /run=(\S+)/.exec(site.transcript)[1])];
-  if (incident.answer === '--continue' && screen.output.includes('use the resume below')) return ['asks', commands[1]];
+  if (incident.answer === 'resume' && first.includes('--ANSWER')) return ['asks', commands[1]];
   if (first.includes('--ANSWER')) return ['asks', first.replace('--ANSWER', answerAsPrinted(incident.answer, screen))];
   assert.ok(first, `the stop offers no command${site.transcript}`);
   return ['advised', first];

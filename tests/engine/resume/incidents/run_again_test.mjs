@@ -5,7 +5,7 @@ import { backup, check, once, repeatable, savedValue } from './recipe.mjs';
 
 const BACK_UP = backup('back up', 'srv backup');
 const HEALTH = check('check', 'srv health');
-const AFTER_OUTAGE = { down: 'health', command: 'runbook run r.lua', answer: '--continue' };
+const AFTER_OUTAGE = { down: 'health', command: 'runbook run r.lua', answer: 'resume' };
 
 playAll({
   'run is typed again after a failed test was fixed': {
@@ -19,6 +19,11 @@ playAll({
   'run is typed again after a payment': {
     ...AFTER_OUTAGE, steps: [once('first', 'srv once first'), HEALTH, once('second', 'srv once second')], right: 'has second servers/once',
     outcomes: 'asks asks asks', places: CHECKOUTS,
+  },
+  'run is typed again with another parameter after a payment': {
+    ...AFTER_OUTAGE, header: 'params = { note = param.string {} }', args: '-p note=a', command: 'runbook run r.lua -p note=b',
+    steps: [once('first', 'srv once first'), HEALTH, once('second', 'srv once second')], right: 'has second servers/once',
+    outcomes: 'asks asks asks',
   },
   'run is typed for another site while the first one is paused': {
     header: 'params = { site = param.string {} }', env: 'SITE = p.site',
