@@ -75,8 +75,9 @@ RerunObstacles StepRepetition::missing_options(const StepState& step, bool repea
       });
   const bool is_idempotent =
       records::kChangeOptions.find(state_, path).value_or(ChangeOptions()).idempotent;
+  const std::string place = may_rerun && option.path != path ? " on the nested step itself" : "";
   if (has_once_call && !(may_rerun && is_idempotent)) {
-    return {"it is not idempotent", "on_change = 'rerun', idempotent = true"};
+    return {"it is not idempotent", "on_change = 'rerun', idempotent = true" + place};
   }
   if (has_usable_outcome(step) && !(may_rerun && option.path == path)) {
     if (!order_) {
@@ -84,7 +85,7 @@ RerunObstacles StepRepetition::missing_options(const StepState& step, bool repea
     }
     // The step's own side effect may have followed the read.
     if ((may_rerun && has_effect(step)) || order_->later_effect(step) != nullptr) {
-      return {"its result may be from before a side effect", "on_change = 'rerun'"};
+      return {"its result may be from before a side effect", "on_change = 'rerun'" + place};
     }
   }
   return has_effect(step) && !may_rerun ? RerunObstacles{"", "on_change = 'rerun'"}

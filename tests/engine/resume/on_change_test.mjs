@@ -77,6 +77,12 @@ testIn(CHECKOUTS, 'adding options to nested steps does not outdate the step arou
   project.assertEffects('build v1', 'backup', 'pay', 'build v2');
 });
 
+test('the question says that an option belongs on the nested step', async (t) => {
+  const project = await Checkout.corrected(t, `step('build', ${RERUN}build)
+    step('release', { on_change = 'rerun', idempotent = true }, function() step('pay', function() pay() end) end)`);
+  assert.match(await project.exits(11, 'resume'), /idempotent = true on the nested step itself;/);
+});
+
 testIn(SAME_DIRECTORY, 'a commit that only adds options does not move HEAD for a step that has run Git', async (t) => {
   const steps = (options = '') => `step('stamp', function() sh 'git log -1 >/dev/null; echo stamp >>live' end)
     step('snapshot', ${options}function() act '$(cat data.db)' end)`;
