@@ -25,7 +25,7 @@ crib.test('a workflow is taken from a file, if it is one; what was corrected is 
   local run = at:run(DEPLOY, { workflow = 'mine.toml' }, 1)
   at.files['mine.toml'] = MINE
   at.nodes['http://node3'].down = true
-  crib.says(at:resume(run, {}, 1), 'the workflow for that node is still pending') -- only the check had used the old file
+  crib.says(at:resume(run, {}, 1), 'the workflow for that node is still pending') -- only the check used the old file
   at.nodes['http://node3'].down = nil
   at:edit('mine.toml', 'first', 'second')
   at:resume_after_edit(run, 'mine.toml')
