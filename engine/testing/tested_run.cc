@@ -15,6 +15,7 @@
 #include "engine/journal/journal.h"
 #include "engine/journal/load.h"
 #include "engine/journal/records/input_records.h"
+#include "engine/journal/records/used_values.h"
 #include "engine/lua/calls/call_answers.h"
 #include "engine/module/module.h"
 #include "engine/operator/settled_call.h"
@@ -254,6 +255,9 @@ Json ending(const RunReport& report, Store& store, const RunOptions& options, Cl
     told["usage_events"] = Json::object();
     for (const auto& usage : records::kStepUsage.all(state)) {
       told["usage_events"][usage.first] = true;
+    }
+    for (const auto& values : records::kStepValues.all(state)) {
+      told["usage_events"][values.first] = true;
     }
     told["open_calls"] = Json::object();
     for (const std::uint32_t index : state.open_calls) {

@@ -100,7 +100,7 @@ end
 
 -- Where a run can be killed: before its first event, after each event that it records, and after each change that it
 -- makes. A change begins when all events before it are on the disk, so there is no other place between two of them.
--- The record of a step's inputs counts as part of the event that ends the step.
+-- The records of a step's inputs and values count as part of the event that ends the step.
 local function add_cuts(cuts, number, looked)
   local function add(cut)
     cut.run, cut.name = number, tostring(#cuts + 1)
