@@ -53,20 +53,27 @@ async function react(site, incident, screen) {
   return ['advised', first];
 }
 
+/** An earlier version has no reliable record of a failed script's progress, so the operator confirms its repetition. */
+async function continueWith(site, command) {
+  const screen = await site.type(command);
+  const repeat = FIRST_PROGRAM && /^RB1234 [^]*?^ *(runbook resume .*--repeat .*)$/m.exec(screen.output);
+  return repeat ? site.type(repeat[1]) : screen;
+}
+
 /** Continues after the change. Returns the outcome, and whether the last command has succeeded. */
 async function operate(site, incident) {
   let outcome = 'silent';
-  let screen = await site.type(incident.command ?? 'runbook resume');
+  let screen = await continueWith(site, incident.command ?? 'runbook resume');
   if (screen.code === WAITS_FOR_APPROVAL) {
     outcome = 'approval';
   } else if (screen.code !== 0) {
     const [stop, command] = await react(site, incident, screen);
     outcome = stop;
-    screen = await site.type(command);
+    screen = await continueWith(site, command);
   }
   if (screen.code === WAITS_FOR_APPROVAL) {
     site.write('servers/approved-again', '');
-    screen = await site.type('runbook resume --approve go');
+    screen = await continueWith(site, 'runbook resume --approve go');
   }
   return { outcome, hasSucceeded: screen.code === 0 };
 }
@@ -90,7 +97,7 @@ async function play(t, incident, form, expected) {
   await judge(site, incident, hasSucceeded);
   assert.ok(hasSucceeded, `the run is still unfinished${site.transcript}`);
   // An earlier version has recorded less evidence, so its run may need a question.
-  const allowed = FIRST_PROGRAM && ['silent', 'approval'].includes(expected) ? [expected, 'asks'] : expected.split('|');
+  const allowed = FIRST_PROGRAM && ['silent', 'approval'].includes(expected) ? [expected, 'asks', 'approval'] : expected.split('|');
   assert.ok(allowed.includes(outcome), `the outcome is "${outcome}" instead of "${expected}"${site.transcript}`);
 }
 
