@@ -148,8 +148,7 @@ TEST_CASE("A run is resumed with another URL of its chain, not with another key"
   project.use_key(sender.key);
   FaultProxy proxy(node.url());
   project.use_url(proxy.url());
-  CHECK_THAT(project.type({"resume"}).err, ContainsSubstring("chain.options.url has changed"));
-  const Ran moved = project.type({"resume", "--reuse", "deploy the counter", "--reuse", "pay"});
+  const Ran moved = project.type({"resume"});
   INFO(moved.err);
   CHECK(moved.exit == 1);
   CHECK_THAT(moved.err, ContainsSubstring("not yet"));
