@@ -47,7 +47,10 @@ async function react(site, incident, screen) {
   const [first = ''] = commands;
   if (/^runbook resume .*--ANSWER/.test(first)) return ['asks', await answerPlan(site, incident, screen, commands)];
   if (incident.repair) return ['repaired', incident.repair.replace('@RUN', /run=(\S+)/.exec(site.transcript)[1])];
-  if (incident.answer === 'resume' && first.includes('--ANSWER')) return ['asks', commands[1]];
+  if (incident.answer === 'resume' && first.includes('--ANSWER')) {
+    assert.doesNotMatch(screen.output, /--continue/, `with other parameters, --continue would also start a new run${site.transcript}`);
+    return ['asks', commands[1]];
+  }
   if (first.includes('--ANSWER')) return ['asks', first.replace('--ANSWER', answerAsPrinted(incident.answer, screen))];
   assert.ok(first, `the stop offers no command${site.transcript}`);
   return ['advised', first];
